@@ -173,8 +173,9 @@ class ResendError extends Error {
 }
 
 /**
- * Whether some of the rows were dropped since the commit began, for example because their stream was replaced. Their hot
- * files are then deleted, so a failure says nothing about the other rows. These wait for the next commit.
+ * Whether some of the rows were dropped since the commit began, for example because their acceptor restarted.
+ * The commit may then fail because their hot files are deleted. The remaining rows must not be set aside for that:
+ * the next commit takes them.
  */
 const hasDroppedRows = (shares: readonly Share[]): boolean =>
   shares.some(({ part, cuts }) => !part.log.isLive || cuts.some((cut) => cut.state !== 'hot'));
@@ -264,7 +265,8 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
     if (performance.now() > outdatedAt) throw new ResendError('its files have waited too long for the commit');
     return table.catalogTurn.run(async () => {
       const isCommitted = await within(catalogMsMax, options.what, () => append(commit, cold));
-      // An append that succeeds after its timeout must not move these marks, or the next one would add the rows again.
+      // The expected watermarks are updated here and not in `append`, which keeps running after a timeout. If it
+      // updated them late, the retry would take the table for unchanged and add the same rows again.
       if (isCommitted) for (const share of shares) share.part.mark = markAfter(share);
       return isCommitted;
     });
