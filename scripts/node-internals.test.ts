@@ -64,10 +64,22 @@ it('creates no context during an incremental collection, which would never end',
     collectInSteps();
     const before = contexts();
     v8Collector();
+    new ReadableStream().getReader().releaseLock();
     process.stdout.write(String(contexts() - before));
     process.exit();`;
   const args = ['--input-type=module', '--eval', program];
   expect(execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' })).toBe('0');
+});
+
+it('knows each place where Node.js creates a context', () => {
+  const program = `
+    for (const [name, source] of Object.entries(process.binding('natives')))
+      if (!/^vm$|repl|test_runner/.test(name))
+        for (const line of String(source).split('\\n'))
+          if (/(runInNewContext|createContext)[(][^)]/.test(line)) console.log(name, line.match(/\\w+/)[0]);`;
+  const places = execFileSync(process.execPath, ['--no-deprecation', '--eval', program], { encoding: 'utf8' });
+  // Only the mocks of node:test use the first one. collectInSteps creates the second one before it measures.
+  expect(places.trim().split('\n')).toEqual(['internal/util getStructuredStackImpl', 'internal/util internalGlobal']);
 });
 
 it("loads modules with Node, and not in Jest's sandbox", () => {

@@ -4,6 +4,7 @@
 // The rule is the same for a process and for its threads: collect when memory has grown by some amount over its least
 // size since the last collection. Memory that is in use raises that size, so it doesn't cause collection after collection.
 // That size follows what is known to be in use: rows that wait for their commit cause no collection, and their release does.
+import { fileURLToPath } from 'node:url';
 import v8 from 'node:v8';
 import vm from 'node:vm';
 import { v8Collector } from '@signaldb/grpc/garbage';
@@ -94,8 +95,9 @@ export function collectGarbage(): void {
  * with them most optimized code. An incremental one keeps them.
  */
 export async function collectInSteps(): Promise<void> {
-  // This comes first: if a context is created during a measurement, V8 never finishes marking, and the thread hangs.
+  // These come first: if a context is created during a measurement, V8 never finishes marking, and the thread hangs.
   const collector = v8Collector();
+  createInternalContext();
   // Measuring is the only way to start an incremental collection. Node would warn that it is experimental.
   const { emitWarning } = process;
   process.emitWarning = () => {};
@@ -103,6 +105,14 @@ export async function collectInSteps(): Promise<void> {
   process.emitWarning = emitWarning;
   await marked;
   collector({ type: 'minor' });
+}
+
+/**
+ * Node.js runs some of its regular expressions in a context that it creates at their first use, for example when the
+ * reader of a web stream is released. Converting a Windows path is the cheapest such use.
+ */
+function createInternalContext(): void {
+  fileURLToPath('file:///C:/', { windows: true });
 }
 
 /** A process can collect only the garbage of its main thread, so each other thread looks after its own. */
