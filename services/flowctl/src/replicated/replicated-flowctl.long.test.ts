@@ -1,10 +1,13 @@
+import { once } from 'node:events';
 import { mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pipeline } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { createRestCatalogClient, readStoreRecord, storeRecordKey } from '@signaldb/iceberg';
-import { createLocalStore } from '@signaldb/object-store';
+import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import {
   createLogger,
   createMetrics,
@@ -44,7 +47,16 @@ const catalogAt = (name: string) =>
   createRestCatalogClient({ uri: `http://127.0.0.1:${ports[names.length + names.indexOf(name)]}`, timeoutMs: 2000 });
 
 async function start(name: string): Promise<void> {
-  const nodes = names.map((node, i) => `${node}=grpc://127.0.0.1:${ports[i]}`).join();
+  const { failure } = await startOnce(name, ports, store());
+  void failure.then(async (error) => {
+    failures.push([name, (error as Error).message]);
+    await stop(name);
+    await start(name);
+  });
+}
+
+async function startOnce(name: string, nodePorts: readonly number[], nodeStore: ObjectStore) {
+  const nodes = names.map((node, i) => `${node}=grpc://127.0.0.1:${nodePorts[i]}`).join();
   const settings = { host: '127.0.0.1', grpcPort: 0, httpPort: ports[names.length + names.indexOf(name)], nodes };
   const { flowctl: config } = loadConfig(defineConfig({ flowctl: flowctlConfig }), {
     argv: Object.entries({ ...settings, node: name, electionTimeoutMs: 500 }).flatMap(([key, value]) => [
@@ -58,18 +70,14 @@ async function start(name: string): Promise<void> {
     config,
     nodes: readNodes(config, false)!,
     dataDir: join(dir, name),
-    store: store(),
+    store: nodeStore,
     logger: createLogger({ level: 'silent' }),
     metrics: createMetrics(),
     readiness,
     fail: failed.resolve,
   });
   running.set(name, { readiness, close: node.close });
-  void failed.promise.then(async (error) => {
-    failures.push([name, (error as Error).message]);
-    await stop(name);
-    await start(name);
-  });
+  return { failure: failed.promise };
 }
 
 async function stop(name: string): Promise<void> {
@@ -107,18 +115,22 @@ it(
   timeoutMs,
 );
 
+async function restoreFirstNode({ hasRecord }: { hasRecord: boolean }): Promise<void> {
+  await Promise.all(names.map(start));
+  await until(() => catalogAt('a').createNamespace('before'));
+  await until(
+    () => readStoreRecord(store()),
+    (record) => record?.namespaces.length === 1,
+  );
+  await stopAll();
+  if (!hasRecord) rmSync(join(dir, 'warehouse', storeRecordKey));
+  await restoreState({ dir: join(dir, 'a'), store: store(), apply: true, print: () => {}, now: Date.now });
+}
+
 it.each(['first', 'last', 'last, without the store’s record,'])(
   'a restored node that starts %s keeps its state, and those with the former one join it',
   async (place) => {
-    await Promise.all(names.map(start));
-    await until(() => catalogAt('a').createNamespace('before'));
-    await until(
-      () => readStoreRecord(store()),
-      (record) => record?.namespaces.length === 1,
-    );
-    await stopAll();
-    if (place.includes('without')) rmSync(join(dir, 'warehouse', storeRecordKey));
-    await restoreState({ dir: join(dir, 'a'), store: store(), apply: true, print: () => {}, now: Date.now });
+    await restoreFirstNode({ hasRecord: !place.includes('without') });
     const others = ['b', 'c']; // They have a majority of the former nodes.
     if (place !== 'first') {
       await Promise.all(others.map(start));
@@ -136,6 +148,41 @@ it.each(['first', 'last', 'last, without the store’s record,'])(
     const reasons = /delete the data directories of all others|Start this node again: it joins them/;
     for (const failure of failures)
       expect(failure).toEqual([expect.stringMatching(/^[bc]$/), expect.stringMatching(reasons)]);
+  },
+  timeoutMs,
+);
+
+it(
+  'a closed node leaves its directory alone if it then learns that another one was restored',
+  async () => {
+    await restoreFirstNode({ hasRecord: true });
+    const port = (await freePorts(1))[0]!;
+    await startOnce('a', ports.with(0, port), store());
+    const passes = Promise.withResolvers<void>();
+    const gate = createServer((client) => {
+      client.on('error', () => {});
+      void passes.promise.then(() => pipeline(client, connect(port, '127.0.0.1'), client, () => {}));
+    }).listen(ports[0], '127.0.0.1');
+    await once(gate, 'listening');
+    try {
+      // The leader of the former nodes reads the store's record, and then asks the restored node, whose answer is late.
+      const leader = Promise.withResolvers<string>();
+      for (const name of ['b', 'c']) {
+        const own = store();
+        const get: ObjectStore['get'] = (key, ...more) =>
+          own.get(key, ...more).finally(() => key === storeRecordKey && leader.resolve(name));
+        await startOnce(name, ports, { ...own, get });
+      }
+      const name = await leader.promise;
+      await pause(50);
+      await stop(name);
+      const files = readdirSync(join(dir, name));
+      passes.resolve();
+      await pause(1000);
+      expect(readdirSync(join(dir, name))).toEqual(files);
+    } finally {
+      gate.close();
+    }
   },
   timeoutMs,
 );
