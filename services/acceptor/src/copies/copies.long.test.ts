@@ -126,7 +126,12 @@ describe('copies of an acceptor’s log', () => {
     const second = await start('second', { recoverAfterMs: 3000 });
     await until(() => holdersOf(lost).length === 2, 'the log has two copies');
     await lost.otlp.traces(['s1']);
-    await mkdir(join(harness.dir, 'first', 'copies', lost.logId, '0000000000000002.copy')); // this should be a file
+    const copyAt = (name: string, file: string) => join(harness.dir, name, 'copies', lost.logId, file);
+    const copyOf = (name: string) => readFile(copyAt(name, '0000000000000001.copy'), 'hex').catch(() => '');
+    // The write was acknowledged as soon as one of the holders had it.
+    await until(async () => (await copyOf('first')) === (await copyOf('second')), 'both copies have the write');
+    expect(await copyOf('first')).not.toBe('');
+    await mkdir(copyAt('first', '0000000000000002.copy')); // this should be a file
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
     const isWith = ({ logId }: RunningAcceptor) => record(lost.logId)!.acceptorId === `acceptor-${logId}`;
     await until(() => isWith(first), 'the first holder has the log');
