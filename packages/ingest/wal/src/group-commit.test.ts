@@ -157,6 +157,23 @@ describe('a full disk', () => {
     expect(again.recovery).toMatchObject({ broken: [], missing: [], tornBytes: 0 });
   });
 
+  it.each(['write', 'truncate'] as const)('also rejects a record that arrives during the %s', async (step) => {
+    const { io, log } = await opened();
+    await log.append(payload('kept')).durable;
+    io.fail('write', 'ENOSPC', { times: 1 });
+    const release = io.hold(step);
+    const before = io.counts[step];
+    const first = log.append(payload('a')).durable;
+    while (io.counts[step] === before) await turns(1);
+    const second = log.append({ ...payload('b'), idempotencyKey: 'b' }).durable;
+    release();
+    for (const durable of [first, second]) await expect(durable).rejects.toMatchObject({ code: 'NO_SPACE' });
+    expect([lsnOfKey(log, 'b'), log.waitingBytes]).toEqual([undefined, 0]);
+    await log.append(payload('later')).durable;
+    await log.close();
+    expect(await texts(await logs.open())).toEqual(['1:kept', '4:later']);
+  });
+
   it('also rejects a repeated write that waits for the first one', async () => {
     const { io, log } = await opened();
     const write = { ...payload('a'), idempotencyKey: 'a' };

@@ -113,7 +113,7 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
       attemptedLsn = queue[0]!.lsn;
       await target.roll(attemptedLsn);
     } catch (error) {
-      if (isNoSpace(error)) refuse(queue.splice(0), error);
+      if (isNoSpace(error)) refuse(error);
       else fail(error, 'begin a segment');
     }
     return [];
@@ -131,7 +131,7 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
       // The attempt may have left a file that is named by this LSN. So it stays unused, as that of a refused record.
       segment.sealedAtLsn = segment.lastLsn;
       target.leaveUnused(segment.lastLsn + 1);
-      refuse(queue.splice(0), error);
+      refuse(error);
     }
   }
 
@@ -169,7 +169,7 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
       } catch (failure) {
         return fail(failure, 'take back a write', batch);
       }
-      return refuse(batch, error);
+      return refuse(error, batch);
     }
     const seconds = (performance.now() - began) / 1000;
     let offset = start;
@@ -193,8 +193,12 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
     segment.isUncut = false;
   }
 
-  function refuse(batch: readonly Pending[], error: unknown): void {
-    settleAll(batch, noSpace(error));
+  /**
+   * Refuses the records of a failed write, and all that wait behind them. A client takes the acknowledgement of a record
+   * for that of its earlier ones too, so a later record must not succeed before the caller knows of the failure.
+   */
+  function refuse(error: unknown, batch: readonly Pending[] = []): void {
+    settleAll([...batch, ...queue.splice(0)], noSpace(error));
     options.onNoSpace();
   }
 

@@ -32,7 +32,8 @@ export interface Appended {
   readonly timeMs: number;
   /**
    * Resolves when this record and all earlier ones are on disk. Rejects if the record isn't in the log (NO_SPACE: its
-   * LSN stays unused) or may not be (FAILED). Callers may ignore the rejection.
+   * LSN stays unused) or may not be (FAILED). All later records that were appended by then are rejected too. Callers may
+   * ignore the rejection.
    */
   readonly durable: Promise<void>;
 }

@@ -102,7 +102,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
       else if (!leaving) fail(error);
     }
     opened.add('replicated state', server);
-    // A late answer must not move the files of a closed node, because its successor may use them by then.
+    // Closing waits for a running move of the files and prevents a later one, because the restarted node may use them.
     opened.add('leaving', { close: () => (leaving ??= Promise.resolve()) });
     const listen = () => listener.listen({ host: config.host, port: Number(new URL(endpoint).port) });
     // The others join when the state is there. Before that, one of them could lead without it.
