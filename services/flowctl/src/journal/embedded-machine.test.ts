@@ -1,7 +1,8 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { open as openFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import type { Command } from '../state/command.ts';
 import type { DurableMachine } from '../state/machine.ts';
@@ -13,7 +14,10 @@ let dir: string;
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), 'signaldb-flowctl-'));
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
+afterEach(() => {
+  jest.restoreAllMocks();
+  rmSync(dir, { recursive: true, force: true });
+});
 
 const open = (snapshotEveryCommands = 1000, confirmedDate?: string): Promise<DurableMachine> =>
   openEmbeddedMachine({
@@ -45,6 +49,25 @@ describe('openEmbeddedMachine', () => {
     const outcomes = await Promise.all(['a', 'b', 'c'].map((id) => machine.propose(register(id))));
     expect(outcomes).toEqual([1, 2, 3].map((value) => ({ ok: true, value })));
     await machine.close();
+  });
+
+  it('keeps the order of commands if one between them finds the disk full', async () => {
+    const machine = await open();
+    await using file = await openFile(import.meta.filename);
+    const files = Object.getPrototypeOf(file);
+    // The journal is written with `writev`, and the mark of what was acknowledged with `write`.
+    const mark = Promise.withResolvers<void>();
+    jest.spyOn(files, 'write').mockImplementationOnce(() => mark.promise);
+    const untilOnDisk = () => machine.announceFile('any');
+    const outcomes = ['a', 'b', 'c', 'd'].map((id) => machine.propose(register(id)));
+    await untilOnDisk();
+    jest.spyOn(files, 'writev').mockRejectedValueOnce(Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' }));
+    await expect(machine.propose(register('rejected'))).rejects.toThrow('no space');
+    outcomes.push(machine.propose(register('e')));
+    await untilOnDisk();
+    mark.resolve();
+    expect(await Promise.all(outcomes)).toEqual([1, 2, 3, 4, 5].map((value) => ({ ok: true, value })));
+    await (await reopened(machine)).close();
   });
 
   it('answers a rejection, which changes nothing', async () => {

@@ -108,8 +108,10 @@ export async function openEmbeddedMachine(options: EmbeddedMachineOptions): Prom
   function append(command: Command): Promise<Outcome> {
     const { lsn, durable } = write(recordKind.command, command);
     // Commands are applied in the order of the journal, whichever wait ends first.
-    const applied = Promise.all([acknowledged(lsn, durable), tail]).then(() => apply(lsn, command));
-    tail = applied.catch(() => {});
+    const earlier = tail;
+    const applied = Promise.all([acknowledged(lsn, durable), earlier]).then(() => apply(lsn, command));
+    // A command can be rejected before the earlier ones are applied, and the next one still has to wait for those.
+    tail = applied.catch(() => earlier);
     return applied;
   }
 
