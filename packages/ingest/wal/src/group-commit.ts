@@ -41,8 +41,8 @@ export interface GroupCommitOptions {
 }
 
 /**
- * Writes records in order. All records that arrive during a write share the next write and fsync. A record is settled
- * when it and all earlier ones are on disk, or when it can no longer get there.
+ * Writes records in order. All records that arrive during a write share the next write and fsync. Records are settled
+ * in the same order, when they are on disk or can no longer get there.
  */
 export interface GroupCommit {
   /** Adds a record. It is written at once if somebody waits for it, otherwise within `deferMsMax`. */

@@ -31,9 +31,9 @@ export interface Appended {
   /** When it was appended, by the log's clock. It is stored with the record. */
   readonly timeMs: number;
   /**
-   * Resolves when this record and all earlier ones are on disk. Rejects if the record isn't in the log (NO_SPACE: its
-   * LSN stays unused) or may not be (FAILED). All later records that were appended by then are rejected too. Callers may
-   * ignore the rejection.
+   * Resolves when this record is on disk, and each earlier one is on disk or was rejected. Rejects if the record isn't in
+   * the log (NO_SPACE: its LSN stays unused) or may not be (FAILED). All later records that were appended by then are
+   * rejected too. Callers may ignore the rejection.
    */
   readonly durable: Promise<void>;
 }
