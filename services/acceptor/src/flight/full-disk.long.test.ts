@@ -32,7 +32,7 @@ it.each<Transport>(['inproc', 'sockets'])(
     harness = await createHarness(transport);
     const { flight } = await harness.start();
     const table = { name: 'sales', schema_json: JSON.stringify({ fields: [{ name: 'amount', type: 'int64' }] }) };
-    await Array.fromAsync(flight.doAction({ type: 'CreateTable', body: json(table) }));
+    for await (const _ of flight.doAction({ type: 'CreateTable', body: json(table) }));
     const acks: string[] = [];
     async function write(messages: AsyncIterable<FlightMessage>) {
       for await (const ack of flight.doPut(messages)) {
