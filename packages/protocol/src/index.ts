@@ -187,6 +187,9 @@ export { cardinalityRows, columnBytesRows, type NamedCount, type UsageList, type
 export { fetchCopy, findCopy, setAsideNoteKey } from './query/writer-copies.ts';
 export {
   alertDeliveries,
+  alertsPerMessageMax,
+  type FailingReceiver,
+  failingReceivers,
   type ListPart,
   manageSilences,
   type SilenceRequest,
@@ -212,6 +215,16 @@ export {
   ruleStoreMethods,
 } from './rules/rule-store.ts';
 export { tenantHeader, tenantPattern } from './values.ts';
+export {
+  type DropPreview,
+  type DropRule,
+  type DropRuleList,
+  dropRuleKind,
+  dropRulesIn,
+  isDropping,
+  type ShownDropRule,
+  syncDropRules,
+} from './write/drop-rules.ts';
 export { type DurabilityLevel, durabilityLevels } from './write/durability.ts';
 export {
   fetchLogCopy,
@@ -237,6 +250,17 @@ export {
   type SeriesMemory,
   writerStopping,
 } from './write/log-stream.ts';
+export {
+  describeSource,
+  floodMetric,
+  labelsOfSource,
+  type NamedSource,
+  namedSourcesOf,
+  type RowSource,
+  type SourceFigure,
+  selectorOfSource,
+  sourceFigure,
+} from './write/named-sources.ts';
 export {
   type DividedSender,
   partsKey,

@@ -1,5 +1,8 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
-import { parseAccessFile } from './access-file.ts';
+import { parseAccessFile, tokenDigest } from './access-file.ts';
 
 const parse = (...lines: string[]) =>
   parseAccessFile(`users:\n  - name: ada\n${lines.map((line) => `    ${line}\n`).join('')}`, 'auth.yaml');
@@ -78,4 +81,21 @@ it.each([
 
 it('has no accounts in a section whose last entry was removed', () => {
   expect(parseAccessFile('users:\n#  - name: ada\n', 'auth.yaml').users.size).toBe(0);
+});
+
+it('reads tokens and passwords from files beside it', () => {
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'signaldb-access-'));
+  writeFileSync(join(dir.path, 'key'), 'open sesame\n');
+  writeFileSync(join(dir.path, 'empty'), '\n');
+  const named: string[] = [];
+  const read = (list: string, fields: string) =>
+    parseAccessFile(`${list}: [{ name: ada, tenants: [a], ${fields} }]`, join(dir.path, 'auth.yaml'), (path) =>
+      named.push(path),
+    );
+  expect(read('users', 'passwordFile: key').users.get('ada')?.password).toBe('open sesame');
+  expect(named).toEqual([join(dir.path, 'key')]);
+  expect([...read('tokens', 'tokenFile: key').tokens.keys()]).toEqual([tokenDigest('open sesame')]);
+  expect(() => read('users', 'passwordFile: empty')).toThrow('names a file that is empty');
+  expect(() => read('tokens', 'tokenFile: missing')).toThrow(`of "ada" names a file that can't be read`);
+  expect(() => read('tokens', 'tokenFile: key, token: abcdefgh')).toThrow('exclude each other');
 });

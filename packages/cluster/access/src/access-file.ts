@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { dirname, resolve } from 'node:path';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
 import { Fields, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc/oidc-settings.ts';
@@ -37,14 +38,22 @@ export interface AccessFile {
   readonly teams?: readonly Team[];
 }
 
-/** @throws StartupError `CONFIG_INVALID`, which names the line and the cause, and never shows a secret */
-export function readAccessFile(path: string): AccessFile {
+/**
+ * @param onSecretFile gets the path of each `tokenFile` and `passwordFile`
+ * @throws StartupError `CONFIG_INVALID`, which names the line and the cause, and never shows a secret
+ */
+export function readAccessFile(path: string, onSecretFile?: (path: string) => void): AccessFile {
   const text = explained(path, () => readTextFile(path));
-  return parseAccessFile(text, path);
+  return parseAccessFile(text, path, onSecretFile);
 }
 
 /** Parses YAML, of which JSON is a subset. Throws the same errors as `readAccessFile`. */
-export function parseAccessFile(text: string, path: string): AccessFile {
+export function parseAccessFile(text: string, path: string, onSecretFile?: (path: string) => void): AccessFile {
+  function readSecret(name: string): string {
+    const file = resolve(dirname(path), name);
+    onSecretFile?.(file);
+    return readTextFile(file).trim();
+  }
   return explained(path, () => {
     const content = parseYaml(text, { limits: operatorYamlLimits });
     const file = content && new Fields(content, '', ['users', 'tokens', 'certificates', 'oidc', 'teams']);
@@ -74,11 +83,11 @@ export function parseAccessFile(text: string, path: string): AccessFile {
       return entries;
     };
     const byName = <T extends Rights>(entry: T) => [entry.name, entry] as const;
-    const users = section('users', ['password', 'passwordHash', 'expires'], (fields, rights) =>
-      byName(userOf(fields, rights)),
+    const users = section('users', ['password', 'passwordFile', 'passwordHash', 'expires'], (fields, rights) =>
+      byName(userOf(fields, rights, secretOf(fields, 'password', readSecret))),
     );
-    const tokens = section('tokens', ['token', 'sha256', 'expires'], (fields, rights) => {
-      const token = tokenOf(fields, rights);
+    const tokens = section('tokens', ['token', 'tokenFile', 'sha256', 'expires'], (fields, rights) => {
+      const token = tokenOf(fields, rights, secretOf(fields, 'token', readSecret));
       return [token.sha256, token];
     });
     const certificates = section('certificates', [], (_, rights) => byName(rights));
@@ -114,8 +123,22 @@ function rightsOf(fields: Fields, teams: readonly Team[]): Rights {
   return { name, ...expiry, ...permissionsOfRoles(roles.map((role) => ({ ...role, tenants: tenantsIn(fields) }))) };
 }
 
-function userOf(fields: Fields, rights: Rights): UserEntry {
-  const password = fields.secret('password');
+/** An error doesn't repeat the file's name, which may be a misplaced secret. */
+function secretOf(fields: Fields, key: 'password' | 'token', read: (name: string) => string): string | undefined {
+  const fileKey = `${key}File`;
+  const name = fields.secret(fileKey);
+  if (name === undefined) return fields.secret(key);
+  if (fields.node(key)) throw fields.problem(fileKey, `and ${key} exclude each other: remove one of them`);
+  try {
+    const secret = read(name);
+    if (secret) return secret;
+    throw new Error('is empty');
+  } catch (error) {
+    throw fields.problem(fileKey, `of "${fields.text('name')}" names a file that ${(error as Error).message}`);
+  }
+}
+
+function userOf(fields: Fields, rights: Rights, password: string | undefined): UserEntry {
   const passwordHash = fields.secret('passwordHash');
   if (passwordHash !== undefined && !isPasswordHash(passwordHash))
     throw fields.problem('passwordHash', 'is not a hash from `signaldb auth-hash password`');
@@ -136,8 +159,7 @@ function expiryOf(fields: Fields): number {
   throw fields.problem('expires', 'must be a date such as 2030-01-31, or a time such as 2030-01-31T12:00:00Z');
 }
 
-function tokenOf(fields: Fields, rights: Rights): TokenEntry {
-  const token = fields.secret('token');
+function tokenOf(fields: Fields, rights: Rights, token: string | undefined): TokenEntry {
   const sha256 = fields.secret('sha256');
   if (token !== undefined && token.length < 8) throw fields.problem('token', 'is shorter than 8 characters');
   if (sha256 !== undefined && !/^[0-9a-f]{64}$/i.test(sha256))

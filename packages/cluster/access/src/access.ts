@@ -102,11 +102,13 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
     labels: ['kind', 'account'],
     values: () => (loaded ? expiriesOf(loaded, clusterKey.now()) : []),
   });
+  const paths = [file];
   const watched = watchFiles({
-    paths: [file],
+    paths,
     read() {
       isFileValid = false;
-      const content = readAccessFile(file);
+      paths.length = 1;
+      const content = readAccessFile(file, (path) => paths.push(path));
       isFileValid = true;
       if (!accounts.replace(content)) return;
       oidc.configure(content.oidc);

@@ -20,12 +20,14 @@ export {
 } from './audit/audit-log.ts';
 export { storeAuditRecords } from './audit/audit-store.ts';
 export { callerFields, clientOf, deniedAccountOf, sourceOfRequest } from './caller.ts';
+export { dropMatcherOf, permittedOfDropped } from './drop-selector.ts';
 export { entriesOf, type FileEntry } from './file-entries.ts';
 export { warningsOf } from './file-warnings.ts';
 export { identityOf, type OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
 export type { Team } from './owners.ts';
 export {
+  bindingsAsTeam,
   editedOwnersOf,
   findTeam,
   mayEditAll,

@@ -1,7 +1,7 @@
 // Who may change an object that has an owner, and what an owner reads: docs/run/teams.md.
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ownerSelector } from '@signaldb/query-kit/policy';
-import { type Account, bindingsOn, mayName, mayWrite, selectorsOf } from './account.ts';
+import { type Account, bindingsOn, mayName, mayWrite, type RoleBinding, selectorsOf } from './account.ts';
 
 /** An owner of rules, dashboards and other objects. */
 export interface Team {
@@ -48,6 +48,17 @@ export const policyTextsOfTeam = ({ name, selectors }: Team): string[] => [...di
 /** Finds an owner that may use a tenant. */
 export const findTeam = (teams: readonly Team[], tenant: string, owner: string): Team | undefined =>
   teams.find((team) => team.name === owner && mayName(team, tenant));
+
+/** The roles with which an account reads only a team's rows. @throws OwnerError if it can't read these anyway */
+export function bindingsAsTeam(account: Account, tenant: string, team: Team | undefined): RoleBinding[] {
+  if (team && !selectorsOf(account, tenant))
+    return [{ role: 'reader', tenants: [tenant], selectors: team.selectors, owner: team.name }];
+  const own = bindingsOn(account, tenant).filter(({ owner }) => team && owner === team.name);
+  if (own.length > 0) return own;
+  throw new OwnerError(
+    `the team doesn't exist, or "${account.name}" can't read its rows; check the authentication file`,
+  );
+}
 
 /**
  * Checks an editor's change of an object, and returns the owner that it has afterwards. Every editor may change an

@@ -32,6 +32,12 @@ describe('the cluster’s key', () => {
     expect(controlPlane.proves(tokenOf(service))).toBe(true);
   });
 
+  it('proves a caller that has slept for days, and hasn’t learned the cluster’s time since', () => {
+    const service = new ClusterKey(secret);
+    service.useClock(() => Date.now() - 3 * clockOffsetMsMax);
+    expect(new ClusterKey(secret).proves(tokenOf(service))).toBe(true);
+  });
+
   it.each(['', 'cluster.', 'cluster.1', 'cluster.99999999999999.', 'cluster.99999999999999.AAAA', 'cluster.x.y.z'])(
     'is not proved by %j',
     (token) => expect(new ClusterKey(secret).proves(token)).toBe(false),

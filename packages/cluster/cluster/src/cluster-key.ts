@@ -86,7 +86,8 @@ export class ClusterKey {
    */
   authorization(): string | undefined {
     if (!this.#secret) return undefined;
-    const now = this.now();
+    // After a long suspend, the cluster's time is outdated here until a call with this header has succeeded.
+    const now = Math.max(this.now(), this.#machineMs());
     if (!this.#proof || now >= this.#proof.renewAtMs) {
       const until = String(now + clockOffsetMsMax);
       const text = `Bearer ${proofPrefix}${until}.${this.#sign(until).toString('base64url')}`;

@@ -42,8 +42,8 @@ it.each([
   const argv = ['--controlPlane.address', `${start}localhost:${port}`, ...flags];
   const config = loadConfig(defineConfig(clusterCommandConfig), { argv });
   try {
-    // On a loaded machine, the call's deadline may pass before the server has responded.
-    const when = (error: unknown) => String(error).includes('no response in time');
+    // On a loaded machine, the time for connecting or for the call may pass before the server has responded.
+    const when = (error: unknown) => /no response in time|: no connection\./.test(String(error));
     const call = () => withCluster(config, (plane) => plane.listServices());
     await expect(retry(call, { when, attemptsMax: 10 })).rejects.toThrow(cause);
   } finally {

@@ -1,4 +1,4 @@
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Status } from '@signaldb/grpc/error';
 import { Data, DataType, type RecordBatch } from 'apache-arrow';
 import { recordBatchOf } from './record-batch.ts';
 

@@ -1,4 +1,4 @@
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Status } from '@signaldb/grpc/error';
 
 export type IpcErrorReason =
   /** The bytes are inconsistent or violate the specification. */

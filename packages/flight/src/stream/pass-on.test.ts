@@ -69,3 +69,10 @@ function withLongerSchema([schema, ...rest]: readonly Uint8Array[]): Uint8Array[
   const { header } = decodeFlightData(schema!);
   return [Buffer.concat(encodeFlightData({ header: Buffer.concat([header!, Buffer.alloc(8)]) })), ...rest];
 }
+
+it('reads each schema once if they alternate, and their dictionaries each time', () => {
+  const sent = [plain, dictionary, plain, dictionary].map((batch, i) => batch.slice(i, i + 3));
+  const received = batchesOf(messagesOf(sent));
+  expect(rowsOf(received)).toEqual(rowsOf(sent));
+  expect(new Set(received.map(({ schema }) => schema)).size).toBe(2);
+});

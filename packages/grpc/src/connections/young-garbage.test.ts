@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import v8 from 'node:v8';
@@ -7,11 +8,11 @@ import { bytesService, frame, rawCall, startServer, until } from '../testing/tes
 import { BytePacer, pacerOf, youngGarbageCollector } from './young-garbage.ts';
 
 it('youngGarbageCollector collects without a global function', () => {
-  // Where the process runs with --expose-gc anyway, the global function is not ours.
-  const before = 'gc' in globalThis;
-  const collect = youngGarbageCollector();
-  collect();
-  expect('gc' in globalThis).toBe(before);
+  // This process runs with --expose-gc.
+  const program = "require('./young-garbage.ts').youngGarbageCollector()(); typeof gc";
+  expect(execFileSync(process.execPath, ['-p', program], { cwd: import.meta.dirname, encoding: 'utf8' })).toBe(
+    'undefined\n',
+  );
 });
 
 it('youngGarbageCollector leaves out the first collection after one of the whole heap', async () => {

@@ -11,10 +11,12 @@ export type { SeriesSource } from './decode/point-table.ts';
 export { encodeLogs, encodeTraces } from './encode/items.ts';
 export { encodeMetrics } from './encode/metrics.ts';
 export { FairShares } from './numbering/fair-shares.ts';
-export { NamespaceShares } from './numbering/namespace-shares.ts';
 export { liveSeconds, SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
+export { namespaceKey, SeriesShares } from './numbering/series-shares.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
+export { countInvalidItems } from './remote-write/remote-write-decoder.ts';
 export { type DividedSeries, divideSeries, seriesParts } from './series/divide-series.ts';
+export { dropRows, type RowFilter } from './series/drop-rows.ts';
 export { hasDeltas } from './series/has-deltas.ts';
 export {
   labelsOfExcess,
@@ -23,6 +25,7 @@ export {
   readScopes,
   readSeries,
   readStreams,
+  type SampledSeries,
   withoutExcess,
 } from './series/request-series.ts';
-export type { LabelPairs } from './series/series-walk.ts';
+export { type LabelPairs, type SampledResource, sampleResources, streamHashes } from './series/series-walk.ts';

@@ -9,4 +9,3 @@ export type { LogRecord } from './format/record.ts';
 export type { Append, Appended, KnownWrite, Log } from './log.ts';
 export { openLog } from './open-log.ts';
 export { inspectLog, type LogInspection, type LogProblem, type RecordPlace } from './recovery/inspect.ts';
-export { createSteadyClock } from './steady-clock.ts';

@@ -32,6 +32,8 @@ export const headAction = defineAction({
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),
     hasScopeLabel: z.boolean().optional(),
+    /** The rule that reads. Version 0.6 neither sends nor reads it. */
+    rule: z.string().optional(),
     /** Only with `restrictedHeadAction`. */
     selectors: z.array(z.string()).optional(),
     replicaLabels: z.array(z.string()).optional(),

@@ -21,24 +21,26 @@ export const alertDeliveries = defineAction({
 /** `withShared` includes the silences that belong to no tenant. */
 const scope = { tenant: tenantName, withShared: z.boolean() };
 const matcher = fields({ name: z.string(), value: z.string(), isRegex: z.boolean(), isEqual: z.boolean() });
+const content = {
+  ...scope,
+  matchers: z.array(matcher),
+  startsAtMs: count.optional(),
+  endsAtMs: count,
+  createdBy: z.string(),
+  comment: z.string(),
+};
 
-/** The items are silences, or the id of the one that was created or ended. */
+/** The items are silences, or the id of the one that was created, changed or ended. */
 export const manageSilences = defineAction({
   type: 'manage_silences',
-  description: 'lists, creates or ends silences of a tenant in the Alertmanagers',
+  description: 'lists, creates, changes or ends silences of a tenant in the Alertmanagers',
   request: requestMessage(
     'request about silences',
     variants({
       list: fields(scope),
       end: fields({ ...scope, id: z.string() }),
-      create: fields({
-        ...scope,
-        matchers: z.array(matcher),
-        startsAtMs: count.optional(),
-        endsAtMs: count,
-        createdBy: z.string(),
-        comment: z.string(),
-      }),
+      create: fields(content),
+      update: fields({ ...content, id: z.string() }),
     }),
   ),
   result: listPart,
@@ -52,3 +54,17 @@ export const testReceiver = defineAction({
   request: requestMessage('test of a receiver', fields({ tenant: tenantName, id: z.string() })),
   result: answerMessage('outcome of a test', fields({ error: z.string().optional() })),
 });
+
+/** The most alerts that a webhook can choose to get in one message. */
+export const alertsPerMessageMax = 1000;
+
+export const failingReceivers = defineAction({
+  type: 'failing_receivers',
+  description: 'lists the receivers that have accepted no message of this runner for a minute',
+  request: requestMessage('request for failing receivers', fields({})),
+  result: answerMessage(
+    'failing receiver',
+    fields({ tenant: tenantName, id: z.string(), name: z.string(), owner: z.string().optional() }),
+  ),
+});
+export type FailingReceiver = Content<typeof failingReceivers.result>;

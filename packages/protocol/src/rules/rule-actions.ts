@@ -63,6 +63,10 @@ export const recentArrivals = defineAction({
       keptMs: count,
       /** The signal, a hash of the sender, the number of rows, and the ages of the arrival and of its newest row. */
       arrivals: z.array(z.tuple([z.string(), count, count, count, count])),
+      /** The senders' names, keyed by the signal, a space and the hash. Release 0.6 sends neither this nor `shed`. */
+      names: z.record(z.string(), z.string()).optional(),
+      /** A signal, and the age of its last request that was rejected to shed load. */
+      shed: z.array(z.tuple([z.string(), count])).optional(),
     }),
   ),
 });

@@ -14,7 +14,7 @@ export type CardinalityLimit = z.output<typeof cardinalityLimit>;
 const quotaName = z.enum(['bytesPerSecond', 'bytesPerDay']);
 /** The quotas that have cut a request. */
 const quotas = z.array(fields({ namespace: z.string(), limit: quotaName })).optional();
-/** For each series, the hash of its namespace in 4 bytes. Release 0.5 sends none. */
+/** For each series, a hash of its namespace and metric in 4 bytes. Release 0.5 sends none. */
 const namespaces = z.string().optional();
 
 /** What an acceptor has noticed of tenants. Hashes are 8 bytes, and all bytes are in base64. */
@@ -28,7 +28,7 @@ export const usageMessage = requestMessage(
       /** For each series or stream its hash, and in 4 bytes the number of minutes since it was active. */
       active: fields({ limit: cardinalityLimit, entries: z.string(), namespaces }).optional(),
       /** The bytes that a namespace has tried to send near its tenant's limit, and an estimate of all that it has sent. */
-      rate: fields({ namespace: z.string(), offered: count, sampled: count }).optional(),
+      rate: fields({ signal: z.string().optional(), namespace: z.string(), offered: count, sampled: count }).optional(),
       /** What a namespace has taken of a quota since the last message, or with `isTotal` what is missing from it. */
       quota: fields({ namespace: z.string(), limit: quotaName, bytes: count, isTotal: z.boolean() }).optional(),
       /** A request that was stored in part, and a bit for each of its entries that is set if that was rejected. */

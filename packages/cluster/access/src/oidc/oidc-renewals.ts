@@ -4,7 +4,7 @@ import { Cache } from '@signaldb/runtime/cache';
 import { tokenDigest } from '../access-file.ts';
 
 /** Longer than the console's pause before it repeats a renewal. */
-const keptMs = 30_000;
+export const keptMs = 30_000;
 
 /** The running and the recent uses of refresh tokens at this router. */
 export class Renewals<Tokens extends { readonly refresh_token?: string }> {

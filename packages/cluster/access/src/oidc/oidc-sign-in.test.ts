@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { ClusterKey } from '@signaldb/cluster';
 import { Status } from '@signaldb/grpc';
+import type { DocumentRecord, DocumentStore } from '@signaldb/protocol';
 import { createLogger } from '@signaldb/runtime';
 import { parseAccessFile } from '../access-file.ts';
 import { signingKey, startIssuer } from '../testing/token-issuer.ts';
@@ -151,6 +152,58 @@ it('uses a single-use refresh token once, also if UserInfo was down, and not at 
   expect(await accounts.account(session.token)).toMatchObject({ tenants: ['shop'] });
   await accounts.signIn()!.end(session.refresh!);
   await expect(renew()).rejects.toThrow('invalid_grant');
+});
+
+it('uses a single-use refresh token once at several routers, which store it only encrypted', async () => {
+  const stored = new Map<string, DocumentRecord>();
+  const documents: DocumentStore = {
+    list: async () => [...stored.values()],
+    async change({ json, ...change }) {
+      if (json === undefined) stored.delete(change.id);
+      else stored.set(change.id, { ...change, json });
+      return null;
+    },
+  };
+  const { refresh } = await (await start())();
+  const atAnotherRouter = () => {
+    accounts.configure(undefined);
+    accounts = new OidcAccounts({ clusterKey, logger, sessionMsMax: 3_600_000 });
+    configure();
+    return accounts.signIn()!;
+  };
+  issuer.responses.set('/token', [502, '']);
+  await expect(atAnotherRouter().refresh(refresh!, documents)).rejects.toThrow('provider is unavailable');
+  renewWith({ refresh_token: 'hidden-next', expires_in: 60 });
+  await atAnotherRouter().refresh(refresh!, documents);
+  const [document] = stored.values();
+  expect(
+    document!.json
+      .split('.')
+      .map((part) => Buffer.from(part, 'base64url'))
+      .join(),
+  ).not.toContain('hidden');
+
+  issuer.responses.set('/token', [400, { error: 'invalid_grant' }]);
+  const session = await atAnotherRouter().refresh(refresh!, documents);
+  expect(await accounts.account(session.token)).toMatchObject({ tenants: ['shop'] });
+  expect(session.expires.getTime()).toBeLessThanOrEqual(nowMs + 60_000);
+  stored.set(document!.id, { ...document!, json: '{"version":1}' });
+  await expect(atAnotherRouter().refresh(refresh!, documents)).rejects.toMatchObject({ code: Status.UNAVAILABLE });
+  await atAnotherRouter().end(session.refresh!, documents);
+  await expect(atAnotherRouter().refresh(refresh!, documents)).rejects.toThrow('invalid_grant');
+
+  renewWith({ refresh_token: 'hidden-next' });
+  const signsOutAtOnce: DocumentStore = {
+    ...documents,
+    change: (change) => (change.json === '{"version":1}' ? Promise.resolve(null) : documents.change(change)),
+  };
+  await atAnotherRouter().refresh(refresh!, signsOutAtOnce);
+  expect(stored.size).toBe(0);
+
+  const away = () => Promise.reject(new Error('the control plane is away'));
+  await atAnotherRouter().refresh(refresh!, { list: away, change: away });
+  await atAnotherRouter().refresh(refresh!, { ...documents, list: away });
+  expect(stored.size).toBe(1);
 });
 
 const respond = (path: string, status: number, body: object | string) => () =>

@@ -4,6 +4,7 @@
 
 import type { ClusterKey } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
+import type { DocumentStore } from '@signaldb/protocol';
 import { type Logger, readTextFile } from '@signaldb/runtime';
 import type * as OpenId from 'openid-client';
 import { type Claims, claimsMissingIn, mergedClaims } from './oidc-claims.ts';
@@ -18,6 +19,7 @@ import {
 } from './oidc-provider.ts';
 import type { Renewals } from './oidc-renewals.ts';
 import { isSecureUrl, type OidcSettings } from './oidc-settings.ts';
+import { SharedRenewals } from './shared-renewals.ts';
 
 export interface Session {
   /** A bearer token for every port. It expires no later than the provider's tokens. */
@@ -43,8 +45,14 @@ interface Sealed {
   refresh: { refreshToken: string; subject: string; ofId?: Claims };
 }
 
-/** A response of the provider's token endpoint. */
-export type Tokens = OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers;
+/** What is used of a response of the provider's token endpoint. */
+export interface Tokens {
+  readonly access_token: string;
+  readonly refresh_token?: string;
+  /** The claims of the ID token. */
+  readonly ofId: OpenId.IDToken | undefined;
+  readonly expiresMs: number | undefined;
+}
 
 /** How long a user may take at the provider's pages. */
 const flowSecondsMax = 3600;
@@ -90,32 +98,49 @@ export class SignIn {
     url.search = query;
     return this.#withClient(async (openid, client) => {
       const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce };
-      const tokens = await openid.authorizationCodeGrant(client, url, checks);
-      return this.#sessionOf(openid, client, tokens, { subject: tokens.claims()!.sub });
+      const tokens = this.#tokensOf(await openid.authorizationCodeGrant(client, url, checks));
+      return this.#sessionOf(openid, client, tokens, { subject: tokens.ofId!.sub });
     });
   }
 
-  /** Asks the provider again, so a user who was disabled or has left a group loses access. */
-  async refresh(refresh: string): Promise<Session> {
+  /**
+   * Asks the provider again, so a user who was disabled or has left a group loses access.
+   * @param documents for sharing the response, if there are other routers
+   */
+  async refresh(refresh: string, documents?: DocumentStore): Promise<Session> {
     const earlier = await this.#open('refresh', refresh);
     const { refreshToken, subject } = earlier;
     return this.#withClient(async (openid, client) => {
+      const grant = async (): Promise<Tokens> => this.#tokensOf(await openid.refreshTokenGrant(client, refreshToken));
       const tokens = await this.#options.renewals.use(refreshToken, subject, () =>
-        openid.refreshTokenGrant(client, refreshToken),
+        documents ? this.#sharedIn(documents).use(refreshToken, subject, grant) : grant(),
       );
-      if ((tokens.claims()?.sub ?? subject) !== subject) throw rejected('the provider has named another user');
+      if ((tokens.ofId?.sub ?? subject) !== subject) throw rejected('the provider has named another user');
       return this.#sessionOf(openid, client, tokens, earlier);
     });
   }
 
   /** Revokes the refresh token, if the provider can do that. */
-  async end(refresh: string): Promise<void> {
+  async end(refresh: string, documents?: DocumentStore): Promise<void> {
     const { refreshToken, subject } = await this.#open('refresh', refresh);
     this.#options.renewals.forget(subject);
+    if (documents) await this.#sharedIn(documents).forget(subject);
     await this.#withClient(async (openid, client) => {
       if (client.serverMetadata().revocation_endpoint)
         await openid.tokenRevocation(client, refreshToken, { token_type_hint: 'refresh_token' });
     });
+  }
+
+  #sharedIn(documents: DocumentStore): SharedRenewals {
+    const { clusterKey } = this.#options;
+    return new SharedRenewals({ documents, key: clusterKey.derive('OpenID Connect renewals'), now: clusterKey.now });
+  }
+
+  #tokensOf(response: OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers): Tokens {
+    const { access_token, refresh_token } = response;
+    const seconds = response.expiresIn();
+    const expiresMs = seconds === undefined ? undefined : this.#options.clusterKey.now() + 1000 * seconds;
+    return { access_token, ...(refresh_token && { refresh_token }), ofId: response.claims(), expiresMs };
   }
 
   /** Providers put groups into the ID token, the UserInfo response (Okta) or the access token (Keycloak's roles). */
@@ -125,10 +150,9 @@ export class SignIn {
     tokens: Tokens,
     earlier: Partial<Sealed['refresh']> & { subject: string },
   ): Promise<Session> {
-    const { settings, clusterKey, issue } = this.#options;
+    const { settings, issue } = this.#options;
     const { subject } = earlier;
-    const { access_token: accessToken, refresh_token: refreshToken = earlier.refreshToken } = tokens;
-    const ofId = tokens.claims();
+    const { access_token: accessToken, refresh_token: refreshToken = earlier.refreshToken, ofId } = tokens;
     // The token has come straight from the provider, so its signature needs no check.
     const decoded = (await decodeJwt(accessToken))?.claims;
     const ofAccess = decoded?.iss === settings.issuer ? decoded : undefined;
@@ -140,7 +164,7 @@ export class SignIn {
           return undefined;
         })
       : undefined;
-    const seconds = [ofId?.exp, ofAccess?.exp, clusterKey.now() / 1000 + (tokens.expiresIn() ?? Infinity)];
+    const seconds = [ofId?.exp, ofAccess?.exp, (tokens.expiresMs ?? Infinity) / 1000];
     const expiresMs = Math.min(...seconds.filter((time) => typeof time === 'number')) * 1000;
     const sources = ofId ? [ofAccess, ofUserInfo, ofId] : [earlier.ofId, ofAccess, ofUserInfo];
     const claims = mergedClaims(sources, !hasUserInfo || ofUserInfo !== undefined);

@@ -1,6 +1,6 @@
 import type { ControlPlane } from '@signaldb/cluster';
 import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceberg';
-import { emptyClusterState, ignoredObjectsOf, versionMetadata } from '@signaldb/protocol';
+import { emptyClusterState, ignoredObjectsOf, namedSourcesOf, versionMetadata } from '@signaldb/protocol';
 import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
 import {
@@ -9,6 +9,8 @@ import {
   authFileAlert,
   cardinalityAlert,
   type DataFlow,
+  maintenanceAlerts,
+  sourceAlert,
   tableAdvice,
   tableAlerts,
 } from './findings.ts';
@@ -88,9 +90,11 @@ export async function servicesStatus(plane: ControlPlane) {
       ...alertsOf(flow),
       ...statuses
         .filter(({ healthy }) => healthy)
-        .flatMap(({ serviceId, metrics }) =>
-          figuresOf(metrics, 'cardinality.').map(([cause, rows]) => cardinalityAlert(serviceId, cause, rows)),
-        ),
+        .flatMap(({ serviceId, metrics }) => [
+          ...figuresOf(metrics, 'cardinality.').map(([cause, rows]) => cardinalityAlert(serviceId, cause, rows)),
+          ...figuresOf(metrics, 'maintenance_behind.').flatMap((delay) => maintenanceAlerts(serviceId, ...delay)),
+        ]),
+      ...namedSourcesOf(statuses).map(sourceAlert),
     ],
     advice: adviceOf(flow),
     ...(ignoredObjects.length > 0 && { ignoredObjects }),

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { ServiceEntry } from '@signaldb/protocol';
 import { componentsOf } from './components.ts';
-import { adviceOf, alertsOf } from './findings.ts';
+import { adviceOf, alertsOf, maintenanceAlerts, sourceAlert } from './findings.ts';
 
 function found(role: string, metrics: Record<string, number>, healthy = true): string[] {
   const status = { serviceId: 's', type: 'source', healthy, lastHeartbeatMs: 0, metrics } as const;
@@ -40,4 +40,20 @@ it('alerts if a service cannot read its neighbour', () => {
   expect(alertsOf({ components: [], connections })).toEqual([
     { name: 'schema_compatibility_failures', component: 'c', message: 'why' },
   ]);
+});
+
+it('the command that drops a source is quoted for a shell', () => {
+  const source = { tenant: 't', signal: 'logs', namespace: 'shop', name: `ada's`, growth: 1e6, usual: 0, rejected: 0 };
+  expect(sourceAlert(source).message).toContain(
+    `signaldb drop add --tenant t --signal logs --for 1h '{namespace="shop", service_name="ada'\\''s"}'`,
+  );
+});
+
+it.each([
+  [7200, []],
+  [11_000, [expect.stringContaining('compaction of a.logs has been behind for 3 hours')]],
+])('maintenance that is %i s behind gives the alerts %j', (seconds, messages) => {
+  expect(maintenanceAlerts('writer-1', 'compaction of a.logs', seconds).map(({ message }) => message)).toEqual(
+    messages,
+  );
 });

@@ -2,6 +2,7 @@
 // Prometheus.
 import type { SchemaConnection } from '@signaldb/cluster';
 import { damagedFilesOf, type TableSummary } from '@signaldb/iceberg';
+import { describeSource, type NamedSource, selectorOfSource } from '@signaldb/protocol';
 import { describeHold, holdOf, nameBeforeReplacement } from '@signaldb/tables';
 import type { ComponentSummary } from './components.ts';
 
@@ -11,8 +12,11 @@ export type AlertName =
   | 'memory_usage_threshold_exceeded'
   | 'throughput_degradation'
   | 'cardinality_limit'
+  | 'flood'
+  | 'rejected_rows'
   | 'auth_file_invalid'
-  | 'damaged_file';
+  | 'damaged_file'
+  | 'maintenance_behind';
 
 export type AdviceName = 'small_batches' | 'slow_sink' | 'restored_table' | 'replaced_table';
 
@@ -41,7 +45,12 @@ type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSum
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-const alertRules: Rules<Exclude<AlertName, 'cardinality_limit' | 'auth_file_invalid' | 'damaged_file'>> = {
+const alertRules: Rules<
+  Exclude<
+    AlertName,
+    'cardinality_limit' | 'flood' | 'rejected_rows' | 'auth_file_invalid' | 'damaged_file' | 'maintenance_behind'
+  >
+> = {
   schema_compatibility_failures({ figures }) {
     const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
     return count > 0 && `Schemas rejected as incompatible: ${count}. The sender's error names the columns.`;
@@ -119,6 +128,19 @@ export function cardinalityAlert(acceptorId: string, cause: string, rows: number
   return { name: 'cardinality_limit', component: acceptorId, message };
 }
 
+/** The alert for a source that floods or has rejected rows, with the command that drops them. */
+export function sourceAlert(source: NamedSource): Finding<AlertName> {
+  const { tenant, signal, growth } = source;
+  const selector = selectorOfSource(source);
+  // Senders choose the names, and an operator pastes the command into a shell.
+  const quoted = `'${selector?.replaceAll("'", `'\\''`)}'`;
+  const remedy = selector
+    ? ` To drop it: signaldb drop add --tenant ${tenant} --signal ${signal} --for 1h ${quoted}`
+    : '';
+  const message = `${selector ?? 'A source without a namespace'}: ${describeSource(source)}${remedy}`;
+  return { name: growth > 0 ? 'flood' : 'rejected_rows', component: `${tenant}.${signal}`, message };
+}
+
 /** The alert for a service that can't load the changed authentication file. */
 export const authFileAlert = (serviceId: string): Finding<AlertName> => ({
   name: 'auth_file_invalid',
@@ -157,4 +179,15 @@ export function tableAdvice(
   if (nameBeforeReplacement(table) !== table) return [{ name: 'replaced_table', component, message }];
   const hold = holdOf(properties, nowMs);
   return hold ? [{ name: 'restored_table', component, message: describeHold(table, hold.untilMs) }] : [];
+}
+
+/** An hour's compaction and roll-ups have to take less than an hour. */
+const behindSecondsMax = 2 * 3600;
+
+/** @param work a step of maintenance and its table */
+export function maintenanceAlerts(writer: string, work: string, seconds: number): Finding<AlertName>[] {
+  if (seconds <= behindSecondsMax) return [];
+  const hours = Math.floor(seconds / 3600);
+  const message = `The step ${work} has been behind for ${hours} hours. Read the writer's log, or give it more CPU time.`;
+  return [{ name: 'maintenance_behind', component: writer, message }];
 }

@@ -16,6 +16,8 @@ export interface IpcContent {
   readonly isCompressed?: boolean;
 }
 
+const [recentSchemasMax, recentSchemaBytesMax] = [32, 32 << 10];
+
 /**
  * Decodes the IPC messages of one stream, in order. All values are checked before they are used. Batches are views of
  * the given bytes. A new schema replaces the previous one and its dictionaries. Throws IpcError.
@@ -24,6 +26,8 @@ export class IpcDecoder {
   readonly #limits: IpcLimits;
   #schema: Schema | undefined;
   #dictionaries: Dictionaries;
+  /** A stream to several tables repeats their schemas, each of which costs more to read than a small batch. */
+  readonly #recentSchemas: { readonly header: Buffer; readonly schema: Schema }[] = [];
 
   constructor(limits: Partial<IpcLimits> = {}) {
     this.#limits = { ...defaultIpcLimits, ...limits };
@@ -31,7 +35,14 @@ export class IpcDecoder {
   }
 
   decode(header: Uint8Array, body: Uint8Array): IpcContent {
-    return this.decodeMessage(this.readMessage(header), body);
+    const known = this.#recentSchemas.find((one) => one.header.length === header.length && one.header.equals(header));
+    if (known) return { schema: this.#replaceSchema(known.schema) };
+    const content = this.decodeMessage(this.readMessage(header), body);
+    if (content.schema && header.length <= recentSchemaBytesMax) {
+      this.#recentSchemas.unshift({ header: Buffer.from(header), schema: content.schema });
+      this.#recentSchemas.splice(recentSchemasMax);
+    }
+    return content;
   }
 
   /** Reads only the envelope, for `decodeMessage`. */

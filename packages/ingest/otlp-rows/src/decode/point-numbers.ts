@@ -2,6 +2,7 @@ import { type MessageSpec, WireError } from '@signaldb/otlp';
 import { AttributesHash } from '../numbering/attributes-hash.ts';
 import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { HashKind, SeriesHash } from '../numbering/series-hash.ts';
+import { sourceKey } from '../numbering/series-shares.ts';
 import type { Envelope } from './envelope.ts';
 import { JSON_GROWTH } from './origin-columns.ts';
 import { type MetricHeader, PointDecoder } from './point-decoder.ts';
@@ -128,12 +129,12 @@ export class PointNumbers implements NewSeries {
   }
 
   /** The resource comes first, because it has sent the point, whatever that describes. */
-  namespace(): number {
+  source(): number {
     const envelope = this.#envelope!;
-    return (
+    const namespace =
       this.#metric.namespaceOf(envelope) ||
-      namespaces.readAttributes(envelope.wire, this.#start, this.#end, this.#attributeTag)
-    );
+      namespaces.readAttributes(envelope.wire, this.#start, this.#end, this.#attributeTag);
+    return sourceKey(namespace, envelope.wire, this.#header.name.pos, this.#header.name.length);
   }
 
   /** Adds the point in [start, end), whose field begins at `position`. */

@@ -19,8 +19,8 @@ export interface SeriesSource {
 export interface NewSeries {
   /** The name of its metric. */
   metric(): Uint8Array;
-  /** See `NamespaceCursor.hash`. */
-  namespace(): number;
+  /** See `sourceKey`. */
+  source(): number;
 }
 
 /** The points of one table. Its own builder gets their definitions. */
@@ -117,6 +117,7 @@ export class PointTable {
   #isDefined(numbering: Numbering, number: number): boolean {
     const { epoch, earlierEpoch, purpose } = this.#source.session;
     const definedBy = numbering.epochOf(number);
+    if (purpose === 'probe') return true;
     if (purpose === 'check') return definedBy !== 0;
     if (definedBy !== epoch && definedBy !== earlierEpoch) return false;
     return numbering.usedAt(number) > this.#second - definedSeconds;
@@ -127,9 +128,12 @@ export class PointTable {
     const isCurrent = sampleMs >= this.#currentSinceMs;
     const { registry, purpose } = this.#source.session;
     const numbering = this.#numbering!;
-    const namespace = isCurrent ? series.namespace() : 0;
+    const source = isCurrent ? series.source() : 0;
     const isLimited = isCurrent && purpose !== 'replay';
-    if (isLimited && !registry.hasRoom(this.#tenant, namespace) && !registry.takeExemption(series.metric())) {
+    if (
+      purpose === 'probe' ||
+      (isLimited && !registry.hasRoom(this.#tenant, source) && !registry.takeExemption(series.metric()))
+    ) {
       if (this.excess.at(-1) !== position) this.excess.push(position);
       return -1;
     }
@@ -139,7 +143,7 @@ export class PointTable {
     if (!isCurrent) return number;
     numbering.setLiveAt(number, this.#second);
     this.#madeLive.push(number);
-    numbering.setNamespace(number, namespace);
+    numbering.setSource(number, source);
     this.#countLive(numbering, number, 1);
     return number;
   }
@@ -147,7 +151,7 @@ export class PointTable {
   #countLive(numbering: Numbering, number: number, change: 1 | -1): void {
     if (numbering.isReplaced) return;
     this.#source.session.registry.countLive(this.#tenant, change);
-    this.#tenant.namespaces.count(numbering.namespaceOf(number), change);
+    this.#tenant.shares.count(numbering.sourceOf(number), change);
   }
 
   /** Ends a request whose points will be sent. */

@@ -1,6 +1,6 @@
 import { HashIndex, withCapacity } from '@signaldb/hash';
-import type { NamespaceShares } from './namespace-shares.ts';
 import type { SeriesHash } from './series-hash.ts';
+import { namespaceKey, type SeriesShares } from './series-shares.ts';
 
 // The integers of a series. The index has the first lane of its hash.
 const LANE_B = 0;
@@ -20,15 +20,15 @@ export class Numbering {
   isReplaced = false;
   readonly #index: HashIndex;
   #series: Int32Array;
-  /** The hash of each live series' namespace. It is kept apart, because a known series doesn't need it. */
-  #namespaces: Int32Array;
+  /** The `sourceKey` of each live series. It is kept apart, because a known series doesn't need it. */
+  #sources: Int32Array;
   #last = -1;
 
   constructor(id: number, capacity = 8) {
     this.id = id;
     this.#index = new HashIndex(capacity);
     this.#series = new Int32Array(WIDTH * capacity);
-    this.#namespaces = new Int32Array(capacity);
+    this.#sources = new Int32Array(capacity);
   }
 
   get size(): number {
@@ -61,7 +61,7 @@ export class Numbering {
   add({ a, b, c }: SeriesHash): number {
     const number = this.#index.add(a);
     this.#series = withCapacity(this.#series, WIDTH * (number + 1));
-    this.#namespaces = withCapacity(this.#namespaces, number + 1);
+    this.#sources = withCapacity(this.#sources, number + 1);
     this.#series[WIDTH * number + LANE_B] = b;
     this.#series[WIDTH * number + LANE_C] = c;
     return number;
@@ -91,30 +91,40 @@ export class Numbering {
     this.#series[WIDTH * number + LIVE] = second;
   }
 
-  namespaceOf(number: number): number {
-    return this.#namespaces[number]!;
+  sourceOf(number: number): number {
+    return this.#sources[number]!;
   }
 
-  setNamespace(number: number, namespace: number): void {
-    this.#namespaces[number] = namespace;
+  setSource(number: number, source: number): void {
+    this.#sources[number] = source;
   }
 
   /**
    * Ends the life of series without a current sample since `liveSince`. Counts the live series, and those that `renumbered`
    * would keep.
    */
-  expire(liveSince: number, usedSince: number, namespaces: NamespaceShares): { live: number; kept: number } {
+  expire(liveSince: number, usedSince: number, shares: SeriesShares): { live: number; kept: number } {
     let live = 0;
     let kept = 0;
     for (let number = 0; number < this.size; number++) {
       if (this.liveAt(number) >= liveSince) live++;
       else if (this.liveAt(number) > 0) {
         this.setLiveAt(number, 0);
-        namespaces.count(this.namespaceOf(number), -1);
+        shares.count(this.sourceOf(number), -1);
       }
       if (this.#isKept(number, usedSince)) kept++;
     }
     return { live, kept };
+  }
+
+  /** Counts the series of a source or a namespace that got a current sample since a time. */
+  countSince(key: number, second: number): number {
+    let count = 0;
+    for (let number = 0; number < this.size; number++) {
+      const source = this.#sources[number]!;
+      if ((source === key || namespaceKey(source) === key) && this.liveAt(number) >= second) count++;
+    }
+    return count;
   }
 
   #isKept(number: number, usedSince: number): boolean {
@@ -129,7 +139,7 @@ export class Numbering {
       const to = next.#index.add(this.#index.hashOf(number));
       for (let i = 0; i < WIDTH; i++) next.#series[WIDTH * to + i] = this.#series[WIDTH * number + i]!;
       next.setEpoch(to, 0);
-      next.setNamespace(to, this.namespaceOf(number));
+      next.setSource(to, this.sourceOf(number));
     }
     return next;
   }

@@ -1,16 +1,18 @@
 import { FairShares } from './fair-shares.ts';
-import { NamespaceShares } from './namespace-shares.ts';
 import { Numbering } from './numbering.ts';
+import { SeriesShares } from './series-shares.ts';
 
 /** A series is live for this long after a current sample. A sample is current if it is at most this old. */
 export const liveSeconds = 600;
 /** A numbering is replaced when it has this many times the series that it has to keep. */
 const slack = 4 / 3;
 /** With the room that tenants keep at the limit, they have at most this many times the limit. */
-const ceiling = 1.3;
-/** The namespaces of a tenant that is beyond its quota stop earlier, so that other tenants keep some room. */
-const namespaceCeiling = 1.2;
-/** The series of the `exemptMetric` that may become live between two sweeps. */
+const ceiling = 1.5;
+/** The sources of a tenant that is beyond its quota get less beyond the limit, so that other tenants keep some room. */
+const extraShare = 0.4;
+/** The same for a tenant that fills its memory, as a share of its series. */
+const fullExtraShare = 0.05;
+/** The series of the `exemptMetrics` that may become live between two sweeps. */
 const exemptSeriesMax = 256;
 /** Times are counted from before the start, so that they are above 0 even if the clock is set back. */
 const originSeconds = 2 ** 29;
@@ -18,8 +20,8 @@ const originSeconds = 2 ** 29;
 export interface SeriesRegistryOptions {
   /** The limit of live series of all tenants. Default: none. */
   readonly seriesMax?: number;
-  /** The name of a metric of which a few series are accepted beyond the limit, because it reports the limit. */
-  readonly exemptMetric?: string;
+  /** The metrics of which a few series are accepted beyond the limit, because they report its cause. */
+  readonly exemptMetrics?: readonly string[];
   /** Unix time in milliseconds. */
   readonly nowMs?: () => number;
 }
@@ -32,9 +34,9 @@ export interface SeriesSession {
   readonly earlierEpoch: number | undefined;
   /**
    * `accept` and `check` report series beyond the limit. `check` only validates requests, so its batches lack the
-   * definitions of all series that any session has defined.
+   * definitions of all series that any session has defined. `probe` is like `check`, but reports all that aren't live.
    */
-  readonly purpose: 'accept' | 'check' | 'replay';
+  readonly purpose: 'accept' | 'check' | 'probe' | 'replay';
 }
 
 /** The series of one tenant. */
@@ -43,7 +45,9 @@ export interface TenantSeries {
   /** The numbering of each table's series. */
   readonly numberings: Map<string, Numbering>;
   live: number;
-  readonly namespaces: NamespaceShares;
+  readonly shares: SeriesShares;
+  /** Its live series when it became full. 0 while it is not. */
+  liveWhenFull: number;
   /** By how many its recent new series with old samples outnumber those with current ones. Above 0, it backfills. */
   backfilled: number;
   /** Set for one sweep while the writer learns its series again, and so reports too little memory for them. */
@@ -57,7 +61,7 @@ export class SeriesRegistry {
   /** The tenants whose series take more than their share of the writer's memory, whatever their number is. */
   fullTenants: ReadonlySet<string> = new Set();
   readonly #shares: FairShares;
-  readonly #exemptName: Buffer | undefined;
+  readonly #exemptNames: readonly Buffer[];
   #exempted = 0;
   #isLifted = false;
   readonly #startMs: number;
@@ -68,11 +72,15 @@ export class SeriesRegistry {
   #lastId = 0;
   #lastEpoch = 0;
 
-  constructor({ seriesMax = Number.POSITIVE_INFINITY, exemptMetric, nowMs = Date.now }: SeriesRegistryOptions = {}) {
+  constructor({
+    seriesMax = Number.POSITIVE_INFINITY,
+    exemptMetrics = [],
+    nowMs = Date.now,
+  }: SeriesRegistryOptions = {}) {
     this.seriesMax = seriesMax;
     this.nowMs = nowMs;
     this.#startMs = nowMs();
-    this.#exemptName = exemptMetric === undefined ? undefined : Buffer.from(exemptMetric);
+    this.#exemptNames = exemptMetrics.map((name) => Buffer.from(name));
     this.#shares = new FairShares(seriesMax, { tenants: () => this.#tenants.keys(), of: (name) => this.liveOf(name) });
   }
 
@@ -112,6 +120,17 @@ export class SeriesRegistry {
     return this.#tenants.get(tenant)?.live ?? 0;
   }
 
+  /** The same by `sourceKey`. */
+  sourcesOf(tenant: string): ReadonlyMap<number, number> | undefined {
+    return this.#tenants.get(tenant)?.shares.counts;
+  }
+
+  /** How many series of a source or a namespace got a sample in the last seconds. It visits all of the tenant's. */
+  sampledWithin(tenant: string, key: number, seconds: number): number {
+    const numberings = [...(this.#tenants.get(tenant)?.numberings.values() ?? [])];
+    return numberings.reduce((sum, numbering) => sum + numbering.countSince(key, this.second - seconds), 0);
+  }
+
   /** The current numbering of a table, and the series of its tenant. */
   numberingOf(name: string, table: string): { numbering: Numbering; tenant: TenantSeries } {
     // Old samples aren't limited, so a backfill with much churn makes room by itself.
@@ -121,7 +140,8 @@ export class SeriesRegistry {
       name,
       numberings: new Map(),
       live: 0,
-      namespaces: new NamespaceShares(),
+      shares: new SeriesShares(),
+      liveWhenFull: 0,
       backfilled: 0,
       staysFull: false,
     };
@@ -137,13 +157,17 @@ export class SeriesRegistry {
     return tenant?.backfilled === 0 && tenant.live > 0 && (tenant.staysFull || this.fullTenants.has(name));
   }
 
-  /** Whether one more series of a tenant's namespace may become live. */
-  hasRoom({ name, namespaces }: TenantSeries, namespace: number): boolean {
+  /** Whether one more series of a tenant's source may become live. */
+  hasRoom(tenant: TenantSeries, source: number): boolean {
+    const { name, shares } = tenant;
     if (this.#isLifted) return true;
-    if (this.isFull(name)) return false;
+    tenant.liveWhenFull = this.isFull(name) ? tenant.liveWhenFull || tenant.live : 0;
+    if (tenant.liveWhenFull > 0)
+      return shares.hasRoom(source, tenant.liveWhenFull, fullExtraShare * tenant.liveWhenFull);
     if (this.#live < this.seriesMax) return true;
     if (this.#shares.hasRoom(name, this.#tenants.size, this.#live)) return this.#live < ceiling * this.seriesMax;
-    return namespaces.hasRoom(namespace, this.seriesMax) && this.#live < namespaceCeiling * this.seriesMax;
+    const extra = extraShare * this.seriesMax;
+    return shares.hasRoom(source, this.seriesMax, extra) && this.#live + 1 <= this.seriesMax + extra;
   }
 
   /** Admits every series while the synchronous function `decode` runs. */
@@ -158,7 +182,7 @@ export class SeriesRegistry {
 
   /** Takes room beyond the limit for a series of a metric, if that is exempt. Returns whether it has. */
   takeExemption(metric: Uint8Array): boolean {
-    if (!this.#exemptName?.equals(metric)) return false;
+    if (!this.#exemptNames.some((name) => name.length === metric.length && name.equals(metric))) return false;
     return this.#exempted++ < exemptSeriesMax && this.#live < ceiling * this.seriesMax + exemptSeriesMax;
   }
 
@@ -186,7 +210,7 @@ export class SeriesRegistry {
       const usedSince = isThorough && tenant.backfilled > 0 ? Infinity : this.second - liveSeconds;
       tenant.staysFull = this.#renumber(tenant, { usedSince, isThorough }) && isThorough && tenant.backfilled === 0;
       tenant.backfilled = Math.floor(tenant.backfilled / 4);
-      tenant.namespaces.observe(this.nowMs());
+      tenant.shares.observe();
       if (tenant.numberings.size === 0 && tenant.backfilled === 0) this.#tenants.delete(tenant.name);
     }
     this.#exempted = 0;
@@ -213,7 +237,7 @@ export class SeriesRegistry {
     const before = this.#replacements;
     this.countLive(tenant, -tenant.live);
     for (const [table, numbering] of tenant.numberings) {
-      const { live, kept } = numbering.expire(liveSince, usedSince, tenant.namespaces);
+      const { live, kept } = numbering.expire(liveSince, usedSince, tenant.shares);
       this.countLive(tenant, live);
       numbering.isReplaced = numbering.size >= slack * kept || (isThorough && numbering.size > kept);
       if (!numbering.isReplaced) continue;

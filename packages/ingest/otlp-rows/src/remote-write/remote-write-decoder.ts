@@ -5,6 +5,7 @@ import type { NewSeries, PointTable } from '../decode/point-table.ts';
 import type { TableBuilder } from '../decode/table-builder.ts';
 import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { SeriesHash } from '../numbering/series-hash.ts';
+import { sourceKey } from '../numbering/series-shares.ts';
 import { Exemplar } from './exemplar.ts';
 import { NativeHistogram } from './native-histogram.ts';
 import { hashDouble, isStaleMarker, readInteger, timeMsMax } from './numbers.ts';
@@ -60,29 +61,48 @@ export class RemoteWriteDecoder {
    * Adds the rows of a payload from `remoteWritePayload`, with pauses. If it throws, the caller removes the added rows.
    * @throws OtlpDecodeError
    */
-  *decode(payload: Uint8Array, encoding: RemoteWriteEncoding): Generator<void, RemoteWriteResult> {
-    const { protobuf, arrivalMs, release } = openPayload(payload);
-    try {
-      const walk = new RequestWalk(this, new WireReader(protobuf), encoding, arrivalMs);
-      while (walk.readSymbols()) yield;
-      while (walk.readSeries()) yield;
-      return walk.result();
-    } catch (error) {
-      if (!(error instanceof WireError)) throw error;
-      const message =
-        error.offset < 0
-          ? error.message
-          : `the body is not a request of remote write ${encoding.at(-1)}.0: ${error.message} (byte ${error.offset})`;
-      throw new OtlpDecodeError(message, error.code);
-    } finally {
-      release();
-    }
+  decode(payload: Uint8Array, encoding: RemoteWriteEncoding): Generator<void, RemoteWriteResult> {
+    return decodeInto(this, payload, encoding);
+  }
+}
+
+/** Without tables, a request is only validated. */
+type Tables = Partial<Pick<RemoteWriteDecoder, 'rows' | 'points' | 'pointTables'>>;
+
+function* decodeInto(
+  tables: Tables,
+  payload: Uint8Array,
+  encoding: RemoteWriteEncoding,
+): Generator<void, RemoteWriteResult> {
+  const { protobuf, arrivalMs, release } = openPayload(payload);
+  try {
+    const walk = new RequestWalk(tables, new WireReader(protobuf), encoding, arrivalMs);
+    while (walk.readSymbols()) yield;
+    while (walk.readSeries()) yield;
+    return walk.result();
+  } catch (error) {
+    if (!(error instanceof WireError)) throw error;
+    const message =
+      error.offset < 0
+        ? error.message
+        : `the body is not a request of remote write ${encoding.at(-1)}.0: ${error.message} (byte ${error.offset})`;
+    throw new OtlpDecodeError(message, error.code);
+  } finally {
+    release();
+  }
+}
+
+/** Counts the samples, histograms and exemplars that the decoder would reject. @throws OtlpDecodeError */
+export function countInvalidItems(payload: Uint8Array, encoding: RemoteWriteEncoding): number {
+  for (const parts = decodeInto({}, payload, encoding); ; ) {
+    const { done, value } = parts.next();
+    if (done) return value.rejected?.count ?? 0;
   }
 }
 
 /** Reads one request. Its methods stop when a pause is due, and return whether there is more to do. */
 class RequestWalk {
-  readonly #rows: TableRows;
+  readonly #rows: TableRows | undefined;
   readonly #points: TableRows | undefined;
   readonly #pointTables: readonly PointTable[] | undefined;
   readonly #wire: WireReader;
@@ -104,7 +124,7 @@ class RequestWalk {
   #rejected = 0;
   #firstReason = '';
 
-  constructor(decoder: RemoteWriteDecoder, wire: WireReader, encoding: RemoteWriteEncoding, arrivalMs: number) {
+  constructor(decoder: Tables, wire: WireReader, encoding: RemoteWriteEncoding, arrivalMs: number) {
     this.#rows = decoder.rows;
     this.#points = decoder.points;
     this.#pointTables = decoder.pointTables;
@@ -185,7 +205,7 @@ class RequestWalk {
     if (family.nameLength === 0) return;
     const table = this.#pointTables?.[Table.Gauge];
     table?.find(hash);
-    if (this.#needsRow(table, hash, noSample)) this.#rows.addFamily(this.#wire, family, this.#arrivalMs);
+    if (this.#needsRow(table, hash, noSample)) this.#rows?.addFamily(this.#wire, family, this.#arrivalMs);
     this.#points?.addFamily(this.#wire, family, this.#arrivalMs);
   }
 
@@ -223,7 +243,7 @@ class RequestWalk {
     const table = this.#lookUp(this.#series.type === COUNTER ? Table.Sum : Table.Gauge, hash);
     if (this.#rejects('a sample', sample.timeMs, undefined)) return;
     const sampleMs = isStaleMarker(sample.lo, sample.hi) ? noSample : sample.timeMs;
-    if (this.#needsRow(table, hash, sampleMs)) this.#rows.addSample(wire, this.#series, sample);
+    if (this.#needsRow(table, hash, sampleMs)) this.#rows?.addSample(wire, this.#series, sample);
     this.#points?.addSample(wire, this.#series, sample);
     this.#written.samples++;
   }
@@ -238,7 +258,7 @@ class RequestWalk {
     const table = this.#lookUp(histogram.hasBounds ? Table.Histogram : Table.ExponentialHistogram, hash);
     if (this.#rejects('a histogram', histogram.timeMs, histogram.fault())) return;
     const needsRow = this.#needsRow(table, hash, histogram.isStale ? noSample : histogram.timeMs);
-    const bytes = needsRow ? this.#rows.histograms.add(wire, this.#series, histogram) : 0;
+    const bytes = needsRow && this.#rows ? this.#rows.histograms.add(wire, this.#series, histogram) : 0;
     this.#spent += this.#points?.histograms.add(wire, this.#series, histogram) ?? bytes;
     this.#written.histograms++;
   }
@@ -253,7 +273,7 @@ class RequestWalk {
     hash.addWord(exemplarsMark);
     const table = this.#lookUp(Table.Gauge, hash);
     if (this.#rejects('an exemplar', exemplar.timeMs, exemplar.labels.fault(wire))) return;
-    if (this.#needsRow(table, hash, noSample)) this.#rows.addExemplar(wire, this.#series, exemplar);
+    if (this.#needsRow(table, hash, noSample)) this.#rows?.addExemplar(wire, this.#series, exemplar);
     this.#points?.addExemplar(wire, this.#series, exemplar);
     this.#written.exemplars++;
   }
@@ -272,7 +292,10 @@ class RequestWalk {
 
   readonly #newSeries: NewSeries = {
     metric: () => this.#wire.bytes.subarray(this.#series.namePos, this.#series.namePos + this.#series.nameLength),
-    namespace: () => this.#namespace.readLabels(this.#wire, this.#series.labels),
+    source: () => {
+      const { labels, namePos, nameLength } = this.#series;
+      return sourceKey(this.#namespace.readLabels(this.#wire, labels), this.#wire, namePos, nameLength);
+    },
   };
 
   /** Counts an item as rejected if it, its time or its series is invalid. */

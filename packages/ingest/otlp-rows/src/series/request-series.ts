@@ -13,10 +13,22 @@ export interface RequestSeries {
   readonly newestMs: readonly number[];
   /** For each entry, its Kubernetes namespace. Entries of one namespace have the same object. */
   readonly namespaces: readonly RequestNamespace[];
+  /** For each entry, the key by which it shares a limit: see `SeriesShares`. */
+  readonly sources: readonly number[];
+  /** For each entry, its position as in `AppendResult.excess`. */
+  readonly starts: readonly number[];
   /** The labels of some entries, with long strings shortened. */
-  labelsOf(entries: readonly number[]): LabelPairs[];
+  labelsOf(entries: readonly number[]): SampledSeries[];
   /** The payload without some entries, which are given in ascending order. */
   without(entries: readonly number[]): Uint8Array;
+}
+
+/** The labels of a series or a log stream. */
+export interface SampledSeries {
+  readonly labels: LabelPairs;
+  readonly namespace: string;
+  /** Its name in PromQL. */
+  readonly metric: string;
 }
 
 /** A namespace of a request. Entries without one have the empty name, and the hash 0. */
@@ -48,11 +60,18 @@ const opened = (payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding)
         }
       };
 
-function labelsAt(open: Open, walk: SeriesWalk, positions: readonly number[]): LabelPairs[] {
+function labelsAt(open: Open, walk: SeriesWalk, positions: readonly number[]): SampledSeries[] {
   const wanted = new Set(positions);
-  const labels: LabelPairs[] = [];
-  open((wire) => walk(wire, (field) => wanted.has(field.start) && labels.push(field.labels())));
-  return labels;
+  const sampled: SampledSeries[] = [];
+  open((wire) =>
+    walk(wire, (field) => {
+      if (!wanted.has(field.start)) return;
+      const labels = field.labels();
+      const metric = field.promqlName?.() ?? labels.find(([name]) => name === '__name__')?.[1] ?? '';
+      sampled.push({ labels, metric, namespace: field.namespace.name(wire) });
+    }),
+  );
+  return sampled;
 }
 
 /** The labels of some fields that `AppendResult.excess` names, with long strings shortened. */
@@ -60,7 +79,7 @@ export const labelsOfExcess = (
   payload: Uint8Array,
   encoding: 'protobuf' | RemoteWriteEncoding,
   excess: readonly number[],
-): LabelPairs[] => labelsAt(opened(payload, encoding), walkOf(encoding), excess);
+): SampledSeries[] => labelsAt(opened(payload, encoding), walkOf(encoding), excess);
 
 /** Reads the series of a request with metrics. @throws OtlpDecodeError */
 export function readSeries(payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding): RequestSeries {
@@ -88,6 +107,7 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
   const hashes: number[] = [];
   const newestMs: number[] = [];
   const starts: number[] = [];
+  const sources: number[] = [];
   const namespaces: RequestNamespace[] = [];
   const byHash = new Map<number, RequestNamespace>();
   let namespace: RequestNamespace | undefined;
@@ -99,6 +119,7 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
         hashes.push(field.first, field.second);
         newestMs.push(field.newestMs);
         starts.push(field.start);
+        sources.push(field.source);
         const { hash } = field.namespace;
         if (namespace?.hash !== hash) {
           namespace = byHash.get(hash) ?? { name: field.namespace.name(wire), hash, bytes: 0 };
@@ -116,6 +137,8 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
     hashes: Int32Array.from(hashes),
     newestMs,
     namespaces,
+    sources,
+    starts,
     labelsOf: (entries) =>
       labelsAt(
         open,
@@ -130,7 +153,7 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
 }
 
 /** Copies a message without the fields at these ascending positions, and corrects the lengths of those around them. */
-function withoutFields(wire: WireReader, positions: readonly number[]): Uint8Array {
+export function withoutFields(wire: WireReader, positions: readonly number[]): Uint8Array {
   const out = new WireWriter();
   let next = 0;
   const copy = (end: number) => {

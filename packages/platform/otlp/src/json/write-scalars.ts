@@ -3,8 +3,6 @@ import type { WireWriter } from '../wire/writer.ts';
 import { booleanOf, bytesOf, enumOf, idOf, integerOf, JsonFault, numberOf, shown, textOf } from './json-scalars.ts';
 import type { FieldSpec, ScalarType } from './messages.ts';
 
-const encoder = new TextEncoder();
-
 /** A field without messages. */
 export interface ScalarField extends FieldSpec {
   readonly type: ScalarType;
@@ -68,7 +66,7 @@ function writeScalar(out: WireWriter, field: ScalarField, json: unknown, path: s
 }
 
 const scalarWriters: Record<ScalarType, (out: WireWriter, json: unknown, field: FieldSpec) => void> = {
-  string: (out, json) => writeBlob(out, encoder.encode(textOf(json))),
+  string: (out, json) => writeBlob(out, Buffer.from(textOf(json))),
   bytes: (out, json) => writeBlob(out, bytesOf(json)),
   id: (out, json) => writeBlob(out, idOf(json)),
   bool: (out, json) => out.varint32(booleanOf(json) ? 1 : 0),

@@ -9,5 +9,3 @@ export { Semaphore } from './semaphore.ts';
 export { succeeds } from './succeeds.ts';
 export { everyTick, untilTickMs } from './ticks.ts';
 export { orAfter, within } from './time-limit.ts';
-export { WritePriority, writePriority } from './write-priority.ts';
-export { createYieldPoint, inSlices } from './yield-point.ts';

@@ -17,6 +17,7 @@ export interface CacheUsage extends Readonly<CacheCounts> {
 interface Sized {
   readonly bytes: number;
   readonly size: number;
+  age(periods: number): void;
 }
 
 const byName = new Map<string, CacheCounts & { caches: WeakRef<Sized>[] }>();
@@ -33,9 +34,17 @@ export function countsOf(name: string | undefined, cache: Sized): CacheCounts {
 /** The hits and misses since this thread started, and the present sizes. */
 export function cacheUsage(): CacheUsage[] {
   return Array.from(byName, ([name, { hits, misses, caches }]) => {
-    const sumOf = (field: keyof Sized) => caches.reduce((sum, cache) => sum + (cache.deref()?.[field] ?? 0), 0);
+    const sumOf = (field: 'bytes' | 'size') => caches.reduce((sum, cache) => sum + (cache.deref()?.[field] ?? 0), 0);
     return { name, hits, misses, bytes: sumOf('bytes'), entries: sumOf('size') };
   });
+}
+
+/** A long weekend fits. */
+export const cacheIdleDaysMax = 4;
+
+/** Call it once a day. Nothing else tells a cache that its keys are of queries, segments or pods that are gone. */
+export function ageCaches(): void {
+  for (const { caches } of byName.values()) for (const cache of caches) cache.deref()?.age(cacheIdleDaysMax);
 }
 
 /** Adds the caches of one or more threads to the metrics. */

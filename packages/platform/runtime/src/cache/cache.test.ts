@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { createMetrics } from '../monitoring/metrics.ts';
+import { ageCaches } from './cache-usage.ts';
 import { Cache, type Charge, cacheUsage, reportCaches } from './index.ts';
 
 afterEach(() => void jest.useRealTimers());
@@ -112,4 +113,16 @@ it('reports the sums of all caches of a name, in all threads', async () => {
     'signaldb_cache_bytes{cache="example"} 37',
     'signaldb_cache_entries{cache="example"} 42',
   ]);
+});
+
+it('forgets what a named cache has not used for four days', () => {
+  const [named, ofJob] = [new Cache({ name: 'aging' }), new Cache({})];
+  for (const cache of [named, ofJob]) for (const key of ['used', 'idle']) cache.set(key, key);
+  const days = Array.from({ length: 6 }, () => {
+    named.get('used');
+    ageCaches();
+    return [...named.values()].join();
+  });
+  expect(days).toEqual([...Array(4).fill('idle,used'), 'used', 'used']);
+  expect(ofJob.size).toBe(2);
 });

@@ -48,6 +48,8 @@ export class Cache<V = unknown, K = string> {
   #newest: Entry<V, K> | undefined;
   #bytes = 0;
   #uses = 0;
+  /** The uses at the last calls of `age`. */
+  readonly #periodEnds: number[] = [];
 
   constructor(options: CacheOptions<V>) {
     this.#options = options;
@@ -162,6 +164,13 @@ export class Cache<V = unknown, K = string> {
     const before = this.#bytes;
     this.#evict(before - bytes);
     return before - this.#bytes;
+  }
+
+  /** Ends a period, and evicts the entries that weren't used in so many periods. */
+  age(periods: number): void {
+    if (this.#periodEnds.push(this.#uses) <= periods) return;
+    const uses = this.#periodEnds.shift()!;
+    while (this.#oldest && this.#oldest.used <= uses) this.#remove(this.#oldest);
   }
 
   #use(key: K): Entry<V, K> | undefined {

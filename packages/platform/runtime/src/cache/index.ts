@@ -1,2 +1,2 @@
 export { Cache, type Charge } from './cache.ts';
-export { type CacheUsage, cacheUsage, reportCaches } from './cache-usage.ts';
+export { type CacheUsage, cacheIdleDaysMax, cacheUsage, reportCaches } from './cache-usage.ts';

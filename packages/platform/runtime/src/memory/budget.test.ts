@@ -195,3 +195,30 @@ describe('the guard', () => {
     expect(state.nowMs).toBe(expectedMs);
   });
 });
+
+describe('the reserve of rules and metrics', () => {
+  it.each([
+    [800, [true, true]],
+    [900, [false, true]],
+    [930, [false, false]],
+  ])('with %d MiB in use, admits other and reserved work: %j', async (live, expected) => {
+    const { guard } = querier({ live });
+    const admitted = [false, false];
+    for (const i of [0, 1])
+      void guard.admitQuery(new AbortController().signal, i === 1).then(() => (admitted[i] = true));
+    await new Promise((resolve) => setImmediate(resolve));
+    expect([admitted, [guard.hasRoomFor(1), guard.hasRoomFor(1, true)]]).toEqual([expected, expected]);
+  });
+
+  it.each([
+    [900, ['panel']],
+    [930, ['panel', 'rule']],
+  ])('with %d MiB in use, ends %j', (live, expected) => {
+    const { guard, checkAfter } = querier({ live });
+    const ended: string[] = [];
+    guard.mayEnd({ bytes: () => 2, isReserved: true, end: () => ended.push('rule') });
+    guard.mayEnd({ bytes: () => 1, end: () => ended.push('panel') });
+    for (let i = 0; i < 20; i++) checkAfter(1000);
+    expect(ended).toEqual(expected);
+  });
+});

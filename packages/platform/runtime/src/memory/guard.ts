@@ -7,6 +7,8 @@ import type { ProcessMemory } from './process-memory.ts';
 /** Running work that can be ended to get its memory. */
 export interface Endable {
   bytes(): number;
+  /** Whether it may use the reserve. It is then ended last, and only when that is used up. */
+  readonly isReserved?: boolean;
   /** @param reason names the setting */
   end(reason: string): void;
 }
@@ -27,7 +29,7 @@ export interface GuardOptions {
 /** What the guard has done. */
 export type GuardAction = 'collected' | 'caches_shrunk' | 'query_delayed' | 'query_refused' | 'query_ended';
 
-/** The shares of the budget above which the guard acts. */
+/** The shares of the budget above which the guard acts. Between `wait` and `end` lies the reserve of rules and metrics. */
 const levels = { collect: 0.75, shrink: 0.8, wait: 0.85, end: 0.92, children: 0.94 };
 /** One task takes a smaller share of a large budget, so less of that has to stay free. */
 const largeLevels = { ...levels, collect: 0.81, shrink: 0.84, wait: 0.88 };
@@ -43,6 +45,7 @@ const startingMs = 1000;
 
 interface Waiting {
   readonly isQuery: boolean;
+  readonly isReserved: boolean;
   readonly sinceMs: number;
   resolve(leave: () => void): void;
   reject(error: unknown): void;
@@ -89,11 +92,11 @@ export class MemoryGuard {
   }
 
   /** Whether work of this size can begin now. Work that is too large for any moment counts as a quarter of the budget. */
-  hasRoomFor(bytes: number): boolean {
+  hasRoomFor(bytes: number, isReserved = false): boolean {
     const share = Math.min(1 / 4, bytes / this.#options.bytesMax);
     if (this.#share + share <= this.#levels.wait) return true;
     this.#wantedShare = Math.max(this.#wantedShare, share);
-    return false;
+    return isReserved && this.#share + share <= this.#levels.end;
   }
 
   /** Resolves when memory isn't short, however long that takes. Rejects with the signal's reason. */
@@ -105,10 +108,11 @@ export class MemoryGuard {
    * Waits until a query can begin, in the order of arrival. Call the returned function when the query has ended.
    * @throws GrpcError RESOURCE_EXHAUSTED if that takes too long; the signal's reason
    */
-  async admitQuery(signal: AbortSignal): Promise<() => void> {
+  async admitQuery(signal: AbortSignal, isReserved = false): Promise<() => void> {
+    if (isReserved && this.#share <= this.#levels.end) return () => {};
     if (this.#waiting.size === 0 && this.#hasRoomForQuery()) return this.#start();
     this.onAction('query_delayed');
-    return this.#wait(true, signal);
+    return this.#wait(true, signal, isReserved);
   }
 
   /** Lets the guard end this work, until the returned function is called. */
@@ -220,8 +224,10 @@ export class MemoryGuard {
   #endQueryIfNeeded(): void {
     const nowMs = this.#options.now();
     if (this.#share <= this.#levels.end && this.#shortMs < shortMsMax) return;
-    if (this.#endable.size === 0 || nowMs - this.#endedAtMs < releaseMs) return;
-    const largest = [...this.#endable].reduce((a, b) => (b.bytes() > a.bytes() ? b : a));
+    const others = [...this.#endable].filter(({ isReserved }) => !isReserved);
+    const candidates = others.length === 0 && this.#share > this.#levels.end ? [...this.#endable] : others;
+    if (candidates.length === 0 || nowMs - this.#endedAtMs < releaseMs) return;
+    const largest = candidates.reduce((a, b) => (b.bytes() > a.bytes() ? b : a));
     this.#endable.delete(largest);
     largest.end(this.shortage);
     this.onAction('query_ended');
@@ -245,10 +251,10 @@ export class MemoryGuard {
     };
   }
 
-  async #wait(isQuery: boolean, signal: AbortSignal): Promise<() => void> {
+  async #wait(isQuery: boolean, signal: AbortSignal, isReserved = false): Promise<() => void> {
     signal.throwIfAborted();
     const { promise, resolve, reject } = Promise.withResolvers<() => void>();
-    const waiting: Waiting = { isQuery, sinceMs: this.#options.now(), resolve, reject };
+    const waiting: Waiting = { isQuery, isReserved, sinceMs: this.#options.now(), resolve, reject };
     this.#waiting.add(waiting);
     using _ = addAbortListener(signal, () => {
       this.#waiting.delete(waiting);
@@ -259,8 +265,9 @@ export class MemoryGuard {
 
   #resumeWaiting(): void {
     for (const waiting of this.#waiting) {
-      const { isQuery, sinceMs, resolve, reject } = waiting;
-      if (isQuery ? this.#hasRoomForQuery() : !this.isShort) resolve(isQuery ? this.#start() : () => {});
+      const { isQuery, isReserved, sinceMs, resolve, reject } = waiting;
+      if (isReserved && this.#share <= this.#levels.end) resolve(() => {});
+      else if (isQuery ? this.#hasRoomForQuery() : !this.isShort) resolve(isQuery ? this.#start() : () => {});
       else if (isQuery && this.#options.now() - sinceMs >= queryWaitMsMax) {
         this.onAction('query_refused');
         const message = `${this.shortage}, and the query has waited ${queryWaitMsMax / 1000} s for memory; try again in a moment, or raise the limit`;

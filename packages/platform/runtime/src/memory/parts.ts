@@ -37,7 +37,7 @@ const rules = {
 } satisfies Record<string, PartRule>;
 
 /**
- * The parts for live metrics, each as a share of the budget. They are empty in a process without metrics, so they don't
+ * The parts for live metrics and tables' metadata, each as a share of the budget. They are mostly empty, so they don't
  * lower the other parts. When they fill, the guard takes their memory from caches and SQL.
  */
 const seriesRules = {
@@ -47,6 +47,8 @@ const seriesRules = {
   // Each commit writes the labels of all series, so it should have several samples of each.
   'writer.samples': { share: 0.12, bytesMax: 384 * MiB },
   'writer.head': { share: 0.05, bytesMax: 4096 * MiB, unaskedBytesMax: 256 * MiB },
+  'writer.manifests': { share: 1 / 128, bytesMax: 32 * MiB },
+  'querier.manifests': { share: 1 / 32, bytesMax: 128 * MiB },
 } satisfies Record<string, Omit<PartRule, 'weight'> & { readonly share: number }>;
 
 /** Without a querier in the process, the shares are this many times as large. */
@@ -84,7 +86,7 @@ export function divideBudget(
   return sizes;
 }
 
-/** The limits of the parts for live metrics. Sizes are whole MiB, and at least 1 MiB. */
+/** The limits of the parts that are shares of the budget. Sizes are whole MiB, and at least 1 MiB. */
 export function seriesParts(budget: number, services: readonly string[], isUnasked = false): Map<MemoryPart, number> {
   const all = Object.entries(seriesRules) as [MemoryPart, Partial<PartRule> & { share: number }][];
   const scale = services.includes('querier') ? 1 : sharesWithoutQuerier;

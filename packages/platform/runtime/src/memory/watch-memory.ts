@@ -1,5 +1,5 @@
 import { everyTick, untilTickMs } from '../async/ticks.ts';
-import { reportCaches } from '../cache/index.ts';
+import { ageCaches, reportCaches } from '../cache/cache-usage.ts';
 import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
@@ -44,6 +44,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   }
   addMetrics(metrics, memory);
   reportCaches(metrics);
+  setInterval(ageCaches, 86_400_000).unref();
   if (container && source === 'container')
     setInterval(() => memory.noteContainer(container.usedBytes()), containerCheckMs).unref();
   let warnedAtMs = Number.NEGATIVE_INFINITY;

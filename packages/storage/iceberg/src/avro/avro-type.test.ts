@@ -84,3 +84,8 @@ it('reads a file without compression', async () => {
   const file = Buffer.concat([Buffer.from('Obj\x01'), header, sync, encode('int', 2, 2, 5, -7), sync]);
   expect((await readAvroFile(file)).records).toEqual([5, -7]);
 });
+
+it.each(['bytes', pair])('reads a value of %j that keeps no other bytes in memory', (schema) => {
+  const value = avroType(schema).read(new AvroCursor(encode(schema, Uint8Array.of(1, 2)), 0)) as Uint8Array;
+  expect([...value, value.buffer.byteLength]).toEqual([1, 2, 2]);
+});

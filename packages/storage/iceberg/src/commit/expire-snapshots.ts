@@ -184,7 +184,8 @@ async function unreachableFiles(
   const kept = new Map<string, ManifestFile>();
   const missing: string[] = [];
   for (const snapshot of after.snapshots) {
-    const manifests = await ifPresent(reader.list(snapshot, after));
+    // With `after`, the reader would forget the expired lists before they are used below.
+    const manifests = await ifPresent(reader.list(snapshot, before));
     if (!manifests) missing.push(snapshot['manifest-list']);
     for (const manifest of manifests ?? []) kept.set(manifest['manifest-path'], manifest);
   }

@@ -1,14 +1,10 @@
 import { hash } from 'node:crypto';
-import { Cache } from '@signaldb/runtime/cache';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import type { ManifestReader } from './manifest-cache.ts';
 import type { ManifestFile } from './manifest-list.ts';
 
-/** For each reader. A file takes 8 bytes. */
-const bytesMax = 32_000_000;
-
-/** For each reader, the hashes of the files of each manifest. */
-const remembered = new WeakMap<ManifestReader, Cache<Float64Array>>();
+/** The memory of a cached array without its elements, including its key. */
+const arrayBytes = 600;
 
 /** A hash of 48 bits. Two paths rarely have the same one. Code that chooses files to delete by their hashes has to keep both then. */
 export const pathHash = (path: string): number => hash('sha1', path, 'buffer').readUIntBE(0, 6);
@@ -22,13 +18,10 @@ export async function listedFiles(
   manifest: ManifestFile,
   metadata: TableMetadata,
 ): Promise<Float64Array> {
-  const path = manifest['manifest-path'];
-  const known = remembered.get(reader) ?? new Cache<Float64Array>({ name: 'manifest-hashes', bytesMax });
-  remembered.set(reader, known);
-  return known.load(
-    path,
+  return reader.hashes.load(
+    manifest['manifest-path'],
     () => readHashes(reader, manifest, metadata),
-    ({ byteLength }) => 8 + byteLength,
+    ({ byteLength }) => arrayBytes + byteLength,
   );
 }
 

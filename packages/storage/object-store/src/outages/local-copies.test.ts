@@ -26,3 +26,23 @@ it('writes a copy during the upload, and removes it if the upload fails', async 
   store.heal();
   expect([await failure, await copies.find('a/b'), copies.bytes]).toEqual(['UNAVAILABLE', undefined, 0]);
 });
+
+it.each([
+  [1, 1, ['low', 'high']],
+  [2, 1, ['high', 'new']],
+  [2, 2, ['low', 'high']],
+  [3, 2, ['new']],
+])('at the limit, a copy of priority %i that needs the room of %i leaves %j', async (priority, slots, kept) => {
+  const store = createLocalStore({ dir: join(dir, 'remote') });
+  const copies = new LocalCopies({
+    store,
+    dir: await mkdtemp(join(dir, 'full')),
+    bytesMax: () => 2 << 16,
+    priorityOf: () => 0,
+    onError() {},
+  });
+  await copies.put('high', new Uint8Array(1), 2);
+  await copies.put('low', new Uint8Array(1), 1);
+  await copies.put('new', new Uint8Array(slots << 16), priority);
+  expect(['low', 'high', 'new'].filter((key) => copies.want(key, 0))).toEqual(kept);
+});

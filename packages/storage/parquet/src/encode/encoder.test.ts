@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { Worker } from 'node:worker_threads';
-import { expect, it, jest } from '@jest/globals';
-import { writePriority } from '@signaldb/runtime/async';
+import { expect, it } from '@jest/globals';
 import { tableFromArrays } from 'apache-arrow';
 import { createEncoder } from './encoder.ts';
 
@@ -20,24 +19,6 @@ it('ends an idle thread, and encodes the same file with a new one', async () => 
     expect(second!.bytes).toEqual(first!.bytes);
   } finally {
     process.off('worker', watch);
-    await encoder.close();
-  }
-});
-
-it('does not wait for a backlog of writes, which needs the memory of its rows', async () => {
-  const { batches } = tableFromArrays({ a: Int32Array.of(1), b: Int32Array.of(2) });
-  const encoder = createEncoder();
-  let nowMs = performance.now();
-  // Each column uses up a time slice.
-  const clock = jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 20));
-  const waits = jest.spyOn(writePriority, 'afterBacklog');
-  try {
-    const [file] = await encoder.encode(batches);
-    expect(file!.rows).toBe(1);
-    expect(waits).not.toHaveBeenCalled();
-  } finally {
-    clock.mockRestore();
-    waits.mockRestore();
     await encoder.close();
   }
 });

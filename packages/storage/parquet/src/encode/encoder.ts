@@ -1,4 +1,4 @@
-import { createYieldPoint } from '@signaldb/runtime/async';
+import { Task } from '@signaldb/runtime/scheduler';
 import { LazyThread } from '@signaldb/runtime/threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import pLimit from 'p-limit';
@@ -107,13 +107,11 @@ async function packInputs(
   mayYield: boolean,
 ): Promise<PackedRows> {
   const data: PackedColumn[] = [];
-  // Rows stay in memory until they are encoded. If this waited for a burst of writes, they would exceed their memory
-  // limit, and the acceptor would have to decode them again from the WAL.
-  const yieldPoint = createYieldPoint({ waitsForWrites: false });
+  const task = new Task(['commits', 'rows']);
   for (const { batches, schema } of inputs)
     for (const column of packColumns(batches, schema, memory)) {
       data.push(column);
-      if (mayYield) await yieldPoint();
+      if (mayYield) await task.pause();
     }
   const layouts = inputs.map(({ batches, schema }) => layoutOf(batches, schema));
   const shared = rowOf && { firstColumn: layouts[0]!.columns.length, rowOf };

@@ -73,7 +73,7 @@ export function* packColumns(
     const segments = batches.map((batch, b): Segment => {
       const place = places[b]!.get(node.name);
       const found = place === undefined ? undefined : batch.data.children[place]!;
-      if (found && String(found.type) !== String(schema.fields[c]!.type))
+      if (found && found.type !== schema.fields[c]!.type && String(found.type) !== String(schema.fields[c]!.type))
         throw new ParquetError(
           `column ${node.name}: a batch has the type ${found.type} instead of ${schema.fields[c]!.type}`,
         );

@@ -219,8 +219,6 @@ function wireTypeOf(type: ThriftType): number {
   return type === 'string' ? wire.binary : wire[type];
 }
 
-const encoder = new TextEncoder();
-
 function writeValue(type: ThriftType, value: unknown, s: ByteSink): void {
   if (typeof type === 'object') {
     if (!('list' in type)) {
@@ -234,15 +232,21 @@ function writeValue(type: ThriftType, value: unknown, s: ByteSink): void {
     for (const v of values) type.list === 'bool' ? s.byte(v ? wire.true : wire.false) : writeValue(type.list, v, s);
   } else if (type === 'i8') s.byte((value as number) & 0xff);
   else if (type === 'binary') writeBinary(s, value as Uint8Array);
-  else if (type === 'string') writeBinary(s, encoder.encode(value as string));
+  else if (type === 'string') writeBinary(s, Buffer.from(value as string));
   else s.zigzag(value as number);
 }
 
-function writeStruct(type: ThriftStruct, value: Record<string, unknown>, s: ByteSink): void {
+const fieldLists = new WeakMap<Fields, readonly { id: number; name: string; fieldType: ThriftType }[]>();
+
+function writeStruct({ fields }: ThriftStruct, value: Record<string, unknown>, s: ByteSink): void {
+  let list = fieldLists.get(fields);
+  if (!list) {
+    // Integer keys are in ascending order.
+    list = Object.entries(fields).map(([id, [name, fieldType]]) => ({ id: Number(id), name, fieldType }));
+    fieldLists.set(fields, list);
+  }
   let last = 0;
-  for (const key in type.fields) {
-    const id = Number(key); // integer keys are in ascending order
-    const [name, fieldType] = type.fields[id]!;
+  for (const { id, name, fieldType } of list) {
     const v = value[name];
     if (v === undefined) continue;
     const wireType = fieldType === 'bool' && !v ? wire.false : wireTypeOf(fieldType);

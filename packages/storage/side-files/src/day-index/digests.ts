@@ -1,7 +1,7 @@
 // An hour's digest is the sum of its files' hashes. So it can be added up from one sum for each manifest, and it stays
 // the same when manifests are merged.
 
-import { hourMs, type RollUpKind } from './roll-up.ts';
+import { hourMs, type RollUpKind, type RollUpSegment } from './roll-up.ts';
 
 /** The first and last hour of some files, and the sum of their hashes. NaN matches no roll-up. */
 export type HourRange = readonly [first: number, last: number, digest: number];
@@ -58,4 +58,42 @@ export function digestOfHour({ readsNeighbours }: RollUpKind, periods: readonly 
   const [before, after] = [periods[index - 1], periods[index + 1]];
   const sum = (digest + (before?.last === first - 1 ? before.digest : 0)) % modulus;
   return (sum + (after?.first === last + 1 ? after.digest : 0)) % modulus;
+}
+
+/** A file of a period, with the sequence number of the commit that added it. */
+export interface CommittedFile {
+  readonly sequence: number;
+  /** See `hourRangeOf`. */
+  readonly hash: number;
+}
+
+/** Orders a period's files as they were added, and gives each the digest of all files up to it. */
+export function withDigests<File extends CommittedFile>(
+  files: readonly File[],
+): (File & { readonly digest: number })[] {
+  let digest = 0;
+  return files
+    .toSorted((a, b) => a.sequence - b.sequence || a.hash - b.hash || 0)
+    .map((file) => {
+      digest = (digest + file.hash) % modulus;
+      return { ...file, digest };
+    });
+}
+
+/** Finds the segment that was built from the most of a period's first files, and the files that were added since. */
+export function findCovering<File extends CommittedFile>(
+  files: readonly File[],
+  hours: readonly number[],
+  segments: readonly RollUpSegment[],
+): { readonly segment: RollUpSegment; readonly added: readonly File[] } | undefined {
+  const ordered = withDigests(files);
+  for (let count = ordered.length; count > 0; count--) {
+    const { digest } = ordered[count - 1]!;
+    // An added file may link the rolled-up hours with others.
+    const segment = segments.find(({ baseHour, digests }) =>
+      hours.every((hour) => digests[hour - baseHour] === digest),
+    );
+    if (segment) return { segment, added: ordered.slice(count) };
+  }
+  return undefined;
 }

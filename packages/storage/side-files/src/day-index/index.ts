@@ -1,4 +1,13 @@
-export { digestOfHour, type HourRange, hourRangeOf, type Period, periodsOf, sumByHours } from './digests.ts';
+export {
+  digestOfHour,
+  findCovering,
+  type HourRange,
+  hourRangeOf,
+  type Period,
+  periodsOf,
+  sumByHours,
+  withDigests,
+} from './digests.ts';
 export type {
   BuildOutcome,
   RollUpBuild,

@@ -11,6 +11,8 @@ export interface RollUpKind {
   readonly name: string;
   /** Whether an hour's roll-up also depends on the rows of the hours before and after it. */
   readonly readsNeighbours?: boolean;
+  /** Set if rows never repeat or replace others. Rows that were added later are then read beside the roll-up. */
+  readonly isAdditive?: boolean;
   /** Limits the size of a merge's inputs, for a kind that merges in memory. */
   readonly mergedBytesMax?: number;
 }

@@ -18,6 +18,8 @@ export interface Segment extends SegmentSize {
 }
 
 export interface IndexRoot {
+  /** The table's location when the index was begun. See `fileIdsOf`. Default: the present one. */
+  readonly location?: string;
   readonly segments: readonly Segment[];
   /** By `indexIdOf`, the manifests whose data files are all in these segments, each with a bound of its spans' ends. */
   readonly manifests: Readonly<Record<string, number>>;
@@ -43,6 +45,15 @@ export const indexObjectOf = (table: string, name: string): string => `${table}/
 
 /** Identifies a manifest or a data file. @param stamp see `fileStampOf` */
 export const indexIdOf = (uri: string, stamp = ''): string => hash('sha256', `${uri}\n${stamp}`).slice(0, 16);
+
+/** Identifies a data file. */
+export type FileIds = (uri: string, stamp?: string) => string;
+
+/** The ids that the files of a table had at the root's location, so that a move of the table keeps its index. */
+export function fileIdsOf(root: Pick<IndexRoot, 'location'> | undefined, location: string): FileIds {
+  const former = root?.location ?? location;
+  return (uri, stamp) => indexIdOf(uri.startsWith(`${location}/`) ? former + uri.slice(location.length) : uri, stamp);
+}
 
 /** The bytes of a root. */
 export const encodeRoot = (root: IndexRoot): Uint8Array => withHeader(format, Buffer.from(JSON.stringify(root)));

@@ -1,5 +1,7 @@
 export {
   encodeRoot,
+  type FileIds,
+  fileIdsOf,
   type IndexRoot,
   indexIdOf,
   indexObjectOf,

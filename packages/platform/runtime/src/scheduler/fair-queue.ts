@@ -1,0 +1,54 @@
+import { type Account, compareAccounts } from './ledger.ts';
+
+/** Something that waits in a {@link FairQueue}. */
+export interface Queued {
+  readonly account: Account;
+  readonly sinceMs: number;
+}
+
+/** Has a line for each account. The account that has used the least goes first. */
+export class FairQueue<T extends Queued> {
+  readonly #lines = new Map<unknown, T[]>();
+
+  get isEmpty(): boolean {
+    return this.#lines.size === 0;
+  }
+
+  /** What waits for an account, the oldest first. */
+  lineOf(account: Account): readonly T[] {
+    return this.#lines.get(account.at(-1)) ?? [];
+  }
+
+  /** The sum of the weights of an account's class and of all classes that wait. */
+  weightWith(account: Account): number {
+    const classes = new Set([account[0]!]);
+    for (const line of this.#lines.values()) classes.add(line[0]!.account[0]!);
+    return [...classes].reduce((sum, { weight }) => sum + weight, 0);
+  }
+
+  add(item: T, goesFirst = false): void {
+    const line = this.#lines.get(item.account.at(-1));
+    if (line) line.splice(goesFirst ? 0 : line.length, 0, item);
+    else this.#lines.set(item.account.at(-1), [item]);
+  }
+
+  /** Returns whether the item was waiting. */
+  delete(item: T): boolean {
+    const line = this.#lines.get(item.account.at(-1)) ?? [];
+    const index = line.indexOf(item);
+    if (index < 0) return false;
+    line.splice(index, 1);
+    if (line.length === 0) this.#lines.delete(item.account.at(-1));
+    return true;
+  }
+
+  /** The next item, among the lines whose oldest one meets a condition. */
+  first(isWanted: (item: T) => boolean): T | undefined {
+    let best: T | undefined;
+    for (const line of this.#lines.values()) {
+      const item = line[0]!;
+      if ((!best || compareAccounts(item.account, best.account) < 0) && isWanted(item)) best = item;
+    }
+    return best;
+  }
+}

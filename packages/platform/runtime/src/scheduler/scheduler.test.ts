@@ -1,0 +1,152 @@
+import { describe, expect, it } from '@jest/globals';
+import { SimulatedHost } from '../testing/simulated-host.ts';
+import { Ledger } from './ledger.ts';
+import { Scheduler } from './scheduler.ts';
+import { Task, type TaskOptions, type TaskPath, taskOf } from './task.ts';
+
+function simulate(seed = 1) {
+  const host = new SimulatedHost();
+  const scheduler = new Scheduler(host);
+  function random() {
+    seed = (seed * 48271) % 2147483647;
+    return seed / 2147483647;
+  }
+  const taskFor = (path: TaskPath, options?: TaskOptions) =>
+    new Task(path, { scheduler, isExclusive: ['lines', 'samples', 'surges'].includes(path[0]), ...options });
+  let exclusive = 0;
+  /** Each client repeats a request of about `costMs`. */
+  function source(path: TaskPath, { clients = 1, costMs = 20, pauseMs = 0 } = {}) {
+    const seen = { usedMs: 0, done: 0, worstMs: 0, overlaps: 0 };
+    function* steps({ isExclusive }: Task) {
+      if (isExclusive && ++exclusive > 1) seen.overlaps++;
+      for (let leftMs = costMs * (0.5 + random()); leftMs > 0; ) {
+        const ms = Math.min(leftMs, 1 + 8 * random());
+        host.work(ms);
+        seen.usedMs += ms;
+        leftMs -= ms;
+        if (leftMs > 0) yield;
+      }
+      if (isExclusive) exclusive--;
+    }
+    async function client() {
+      for (;;) {
+        await host.sleep(2 * pauseMs * random());
+        const [task, beganMs] = [taskFor(path), host.now()];
+        await task.nextSlice();
+        await task.run(steps(task), () => seen.done++);
+        seen.worstMs = Math.max(seen.worstMs, host.now() - beganMs);
+      }
+    }
+    for (let i = 0; i < clients; i++) void client();
+    return seen;
+  }
+  return { host, scheduler, source, taskFor };
+}
+
+describe.each([11, 12345, 987654])('with the seed %d', (seed) => {
+  it('divides the thread by weight, however many clients a class has', async () => {
+    const { host, source } = simulate(seed);
+    const weights = { rules: 8, commits: 12, samples: 8, lines: 12, surges: 2, queries: 6, heavyQueries: 2 };
+    const all = Object.keys(weights).map((name, i) => source([name as 'rules', 'a'], { clients: 2 + 8 * i }));
+    await host.run(8000);
+    for (const [i, weight] of Object.values(weights).entries()) {
+      expect(Math.abs(all[i]!.usedMs / 8000 - weight / 50)).toBeLessThan(0.03);
+      expect(all[i]!.overlaps).toBe(0);
+    }
+  });
+
+  it('gives an idle class’s share to tenants, and then to their senders, by cost', async () => {
+    const { host, source } = simulate(seed);
+    const all = [
+      source(['lines', 'a', 'many'], { clients: 80 }),
+      source(['lines', 'a', 'large'], { clients: 2, costMs: 60 }),
+      source(['lines', 'b', 'small'], { clients: 3, costMs: 8 }),
+    ];
+    await host.run(5000);
+    expect(all.map(({ usedMs }) => Math.round(usedMs / 250))).toEqual([5, 5, 10]);
+  });
+
+  it('bounds the waits of bystanders in all storms at once', async () => {
+    const { host, source } = simulate(seed);
+    const storms = [
+      source(['surges', 'a', 'flood'], { clients: 80, costMs: 40 }),
+      source(['samples', 'a', 'flood'], { clients: 20, costMs: 40 }),
+      source(['heavyQueries', 'a'], { clients: 3, costMs: 200 }),
+      source(['rules', 'a', 'dear'], { costMs: 1000 }),
+      source(['commits', 'rows'], { costMs: 500 }),
+    ];
+    const names = ['lines', 'samples', 'queries', 'rules'] as const;
+    const calm = names.map((name) => source([name, 'a', 'calm'], { costMs: 2, pauseMs: 100 }));
+    await host.run(15_000);
+    expect(Math.min(...storms.map(({ done }) => done))).toBeGreaterThan(1);
+    expect(Math.min(...calm.map(({ done }) => done))).toBeGreaterThan(20);
+    expect(Math.max(...calm.map(({ worstMs }) => worstMs))).toBeLessThan(700);
+  });
+});
+
+it.each([1, 10, 100])('shares the thread equally with turns of the event loop that take %d ms', async (turnMs) => {
+  const { host, source } = simulate();
+  // Rules have the event loop's weight.
+  const rule = source(['rules', 'a'], { costMs: 10_000 });
+  await host.run(2000, turnMs);
+  expect(rule.usedMs / 2000).toBeCloseTo(0.5, 1);
+});
+
+it('is overloaded only for the heaviest sources of a class, and not by a stall', async () => {
+  const { host, scheduler, source, taskFor } = simulate();
+  const paths: TaskPath[] = [
+    ['lines', 'a', 'flood'],
+    ['lines', 'a', 'calm'],
+    ['lines', 'b', 'flood'],
+    ['samples', 'a', 'flood'],
+  ];
+  const overloaded = () => paths.map((path) => scheduler.isOverloaded(taskFor(path).account, 1000));
+  source(paths[0]!, { clients: 80 });
+  await host.run(100);
+  host.work(5000);
+  await host.run(100);
+  expect(overloaded()).toEqual([false, false, false, false]);
+  await host.run(1000);
+  expect(overloaded()).toEqual([true, false, false, false]);
+});
+
+it('passes over a task until it is ready', async () => {
+  const { host, taskFor } = simulate();
+  const began: Record<string, number> = {};
+  for (const [name, fromMs] of [['held', 50] as const, ['free', 0] as const])
+    void taskFor(['lines', name], { isReady: () => host.now() >= fromMs })
+      .nextSlice()
+      .then(() => (began[name] = host.now()));
+  await host.run(100);
+  expect(began).toEqual({ held: 50, free: 0 });
+});
+
+it('lets the next exclusive task run after one has failed', async () => {
+  const { host, taskFor } = simulate();
+  const finishes = [() => JSON.parse('{'), () => 1];
+  const ends = Promise.allSettled(finishes.map((finish) => taskFor(['lines', 'a']).run([].values(), finish)));
+  await host.run(1);
+  expect(await ends).toMatchObject([{ status: 'rejected' }, { value: 1 }]);
+});
+
+it('holds a query when it turns heavy, counts no idle time, and ends it with its signal', async () => {
+  const { host, taskFor } = simulate();
+  const stop = new AbortController();
+  const task = taskFor(['queries', 'a'], { onHeavy: () => host.sleep(5000) }).follow(stop.signal);
+  const ended = (async () => {
+    for (; ; await taskOf(stop.signal).pause()) await host.sleep(100).then(() => host.work(10));
+  })().catch((reason) => reason);
+  await host.run(3000);
+  expect(task.usedMs).toBe(70);
+  stop.abort('gone');
+  await host.run(3000);
+  expect([await ended, task.usedMs]).toEqual(['gone', 70]);
+});
+
+it('forgets only sources that have gone quiet', () => {
+  const ledger = new Ledger();
+  const [quiet, busy] = [ledger.account(['c', 'quiet']), ledger.account(['c', 'busy'])];
+  ledger.charge(quiet, 100, 0);
+  ledger.charge(busy, 1, 60_000);
+  expect([...busy[0]!.children.keys()]).toEqual(['busy']);
+});

@@ -1,0 +1,156 @@
+import type { Account } from './ledger.ts';
+import { type Scheduled, type Scheduler, threadScheduler, type WorkClass, workClasses } from './scheduler.ts';
+
+/** A class, and the sources within it that take turns, such as a tenant and then its sender. */
+export type TaskPath = readonly [WorkClass, ...string[]];
+
+/** How a task is scheduled. */
+export interface TaskOptions extends Partial<Pick<Scheduled, 'isExclusive' | 'isReady'>> {
+  /** Called when a query turns out to be heavy. It goes on when the result has resolved. */
+  readonly onHeavy?: () => Promise<unknown>;
+  readonly scheduler?: Scheduler;
+}
+
+/** A query that has worked for longer is heavy. */
+export const smallQueryMsMax = 60;
+
+const resolved = Promise.resolve();
+const bySignal = new WeakMap<AbortSignal, Task>();
+
+/** Work that shares its thread with other work. */
+export class Task implements Scheduled {
+  readonly isExclusive: boolean;
+  account: Account;
+  /** For how long it has worked. */
+  usedMs = 0;
+  /** Whether it waits for `onHeavy`. */
+  isHeld = false;
+  readonly #options: TaskOptions;
+  readonly #scheduler: Scheduler;
+  #path: TaskPath;
+  #signal: AbortSignal | undefined;
+  #sliceUsedMs = 0;
+  #activeAtMs: number;
+  /** All promises of the task wait for the same slice. */
+  #waiting: Promise<void> | undefined;
+  #heavy: Promise<unknown> | undefined;
+
+  constructor(path: TaskPath, options: TaskOptions = {}) {
+    this.#options = options;
+    this.#scheduler = options.scheduler ?? threadScheduler;
+    this.#path = path;
+    this.isExclusive = options.isExclusive ?? false;
+    this.account = this.#scheduler.ledger.account(path, workClasses[path[0]].weight);
+    this.#activeAtMs = this.#scheduler.host.now();
+    this.#scheduler.measure(this.#scheduler.running);
+  }
+
+  /** For how long it has been waiting for something else than a thread. */
+  get blockedMs(): number {
+    return this.#waiting ? 0 : Math.max(0, this.#scheduler.host.now() - this.#activeAtMs);
+  }
+
+  get workClass(): WorkClass {
+    return this.#path[0];
+  }
+
+  /** The rule that it works for, if any. */
+  get rule(): string | undefined {
+    return this.#path[0] === 'rules' ? this.#path.at(-1) : undefined;
+  }
+
+  isReady(): boolean {
+    return this.#options.isReady?.() ?? true;
+  }
+
+  charge(ms: number): void {
+    const nowMs = this.#scheduler.host.now();
+    this.usedMs += ms;
+    this.#sliceUsedMs += ms;
+    this.#activeAtMs = Math.max(this.#activeAtMs, nowMs);
+    this.#scheduler.ledger.charge(this.account, ms, nowMs);
+  }
+
+  /** From now on, `taskOf` finds it by this signal, and its pauses reject once that has aborted. */
+  follow(signal: AbortSignal): this {
+    this.#signal = signal;
+    bySignal.set(signal, this);
+    return this;
+  }
+
+  /** Await this often. If the slice is used up, it waits for the next one. */
+  pause(): Promise<void> {
+    return this.#isSliceUsed() ? this.nextSlice() : resolved;
+  }
+
+  /** Await this when work arrives. It waits for a slice if other tasks do. */
+  begin(): Promise<void> {
+    if (this.#scheduler.running === this) return this.pause();
+    return this.#scheduler.isBusy ? this.nextSlice() : resolved;
+  }
+
+  nextSlice(): Promise<void> {
+    if (this.#signal?.aborted) return Promise.reject(this.#signal.reason);
+    this.#waiting ??= this.#wait();
+    return this.#waiting;
+  }
+
+  /** Runs a generator, with pauses between its steps. `finish` is called together with the last step. */
+  async run<Done, Result>(steps: Iterator<void, Done>, finish: (done: Done) => Result): Promise<Result> {
+    const scheduler = this.#scheduler;
+    if (this.isExclusive) {
+      while (scheduler.holder || !scheduler.running?.isExclusive) await this.nextSlice();
+      scheduler.holder = scheduler.running = this;
+    }
+    try {
+      for (let step = steps.next(); ; step = steps.next()) {
+        if (step.done) return finish(step.value);
+        if (this.#isSliceUsed()) await this.nextSlice();
+      }
+    } finally {
+      if (this.isExclusive) scheduler.holder = undefined;
+    }
+  }
+
+  /** Runs the rest of a query in other threads. It counts as heavy, and as working all the while. */
+  async runElsewhere<T>(work: () => Promise<T>): Promise<T> {
+    await this.#becomeHeavy();
+    const { host } = this.#scheduler;
+    const beganMs = host.now();
+    this.#activeAtMs = Infinity;
+    return work().finally(() => (this.usedMs += host.now() - beganMs));
+  }
+
+  #isSliceUsed(): boolean {
+    this.#scheduler.measure(this);
+    return this.#sliceUsedMs >= workClasses[this.#path[0]].sliceMs;
+  }
+
+  async #wait(): Promise<void> {
+    if (this.#path[0] === 'queries' && this.usedMs > smallQueryMsMax) await this.#becomeHeavy();
+    // Small queries of one line finish one after the other, not all at the end.
+    await this.#scheduler.wait(this, Infinity, this.workClass === 'queries' && this.usedMs > 0);
+    this.#waiting = undefined;
+    this.#sliceUsedMs = 0;
+    this.#signal?.throwIfAborted();
+  }
+
+  #becomeHeavy(): Promise<unknown> | undefined {
+    if (this.#path[0] !== 'queries') return this.#heavy;
+    this.#path = ['heavyQueries', ...this.#path.slice(1)];
+    this.account = this.#scheduler.ledger.account(this.#path, workClasses.heavyQueries.weight);
+    this.#heavy = this.#options.onHeavy?.().finally(() => (this.isHeld = false));
+    this.isHeld = this.#heavy !== undefined;
+    return this.#heavy;
+  }
+}
+
+/** The task of the query that has this signal. Without one, a task of no tenant. */
+export function taskOf(signal: AbortSignal | undefined): Task {
+  if (!signal) return new Task(['queries', '']);
+  return bySignal.get(signal) ?? new Task(['queries', '']).follow(signal);
+}
+
+/** Runs a generator that frees memory. */
+export const inSlices = <T>(steps: Generator<void, T>): Promise<T> =>
+  new Task(['commits', 'head']).run(steps, (done) => done);
