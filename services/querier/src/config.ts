@@ -105,7 +105,7 @@ export const querierConfig = defineConfig({
     'Number of samples that one PromQL query may have in memory at one time. Default: one for each 10 bytes of a part of memory.bytesMax, up to 50,000,000',
   ),
   promqlSeriesMax: fromBudget().describe(
-    'Number of series that one PromQL query or list may select. Default: one for each 400 bytes of a part of memory.bytesMax',
+    'Number of series that one PromQL query or list may select. Default: one for each 400 bytes of a part of memory.bytesMax, and more for an aggregation',
   ),
   promqlStepsMax: count(stepsMax).describe('Number of steps of a PromQL range query'),
   promqlResourceAttributes: z
@@ -142,7 +142,10 @@ export type QuerierConfig = WithMemory<
   | 'traceMemoryBytesMax'
   | 'promqlSamplesMax'
   | 'promqlSeriesMax'
->;
+> & {
+  /** Whether `promqlSeriesMax` only bounds memory, so that an aggregation may read more series in turn. */
+  readonly streamsAggregations: boolean;
+};
 
 /** Takes the memory settings that aren't set from the budget. */
 export function withMemory(
@@ -160,5 +163,6 @@ export function withMemory(
     traceMemoryBytesMax: memory.part('querier.queries', settings.traceMemoryBytesMax),
     promqlSamplesMax: settings.promqlSamplesMax ?? Math.min(50_000_000, Math.floor(queryBytes / 10)),
     promqlSeriesMax: settings.promqlSeriesMax ?? Math.floor(queryBytes / 400),
+    streamsAggregations: settings.promqlSeriesMax === undefined,
   };
 }

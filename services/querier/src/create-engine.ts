@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ArrowMeter, createArrowMeter } from '@signaldb/cluster';
 import { openDatabase } from '@signaldb/duckdb';
-import type { Catalog } from '@signaldb/iceberg';
+import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore, withFallback } from '@signaldb/object-store';
 import { verifyCopy } from '@signaldb/parquet';
 import type { LocalQuerier } from '@signaldb/protocol';
@@ -14,7 +14,7 @@ import {
   type MemoryPart,
   type Metrics,
 } from '@signaldb/runtime';
-import { InFlight, orAborted } from '@signaldb/runtime/async';
+import { everyTick, InFlight, orAborted } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { Sandboxes } from '@signaldb/sql-sandbox';
@@ -38,16 +38,17 @@ import type { QuerierService } from './serve/flight-service.ts';
 import { createFlightService, type FlightServiceOptions } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
 import { createLocalQuerier } from './serve/local-querier.ts';
+import { QuerySlots } from './serve/query-slots.ts';
 import { RunningQueries } from './serve/running-queries.ts';
-import { TeamQueue } from './serve/team-queue.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
-import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
+import { OverflowKinds } from './sql/schemas/overflow-kinds.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { type OtherQuerier, startSql } from './sql/start-sql.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
 import { divideRange } from './tables/divide-times.ts';
+import { isGoneOf } from './tables/listed-files.ts';
 import { createThreads } from './threads/create-threads.ts';
 import type { MainDeps } from './threads/main-procedures.ts';
 import { QueryPlacement } from './threads/place-queries.ts';
@@ -109,6 +110,7 @@ export function createEngine(
       })
     : undefined;
   watchRanges(metrics, ranges);
+  const idleChecks = everyTick(3_600_000, () => ranges?.forgetIdle());
   const cached = ranges?.store ?? warehouse;
   const store = peers.copies ? withFallback(cached, peers.copies) : cached;
   const origins = { store, clients: peers };
@@ -146,13 +148,19 @@ export function createEngine(
     ranges?.forget(isGone);
     threads.pool.forget(ids);
   }
+  const manifests = createManifestReader({
+    store,
+    cacheBytesMax: memory.part('querier.manifests'),
+    onExpired: (uris) => ranges?.forget(isGoneOf(uris)),
+  });
+  memory.track('querier.manifests', manifests.memory);
   const reader = createTableReader({
     config,
     catalog,
     store,
     access,
     peers,
-    manifestBytesMax: Math.min(128 << 20, memory.bytesMax / 32),
+    manifests,
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone: forgetFiles,
@@ -193,7 +201,7 @@ export function createEngine(
     views,
     reader,
     sandboxes,
-    numbers: new OverflowNumbers(store),
+    numbers: new OverflowKinds(store),
     keyBytesMax: memory.part('querier.keys'),
   });
   let isSqlStarting = false;
@@ -211,7 +219,7 @@ export function createEngine(
     guard,
     inFlight: queries,
     running: new RunningQueries(),
-    teams: new TeamQueue(config),
+    slots: new QuerySlots(config, Math.max(2, threads.pool.size)),
     answer(ticket, run) {
       if (ticket.kind === 'promql' && promqlQueries++ === 0) firstPromql.abort();
       return threads.placement.answer(ticket, run);
@@ -240,7 +248,11 @@ export function createEngine(
     },
   };
   const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
-  const sampleConfig = { ...config, promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax) };
+  const sampleConfig = {
+    ...config,
+    streamsAggregations: false,
+    promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax),
+  };
   const scratchAnswers = () => {
     // Open summaries refer to the cache of columns, so these engines can't share the side files of the others.
     const own = createCaches({ part: untracked.part });
@@ -275,6 +287,7 @@ export function createEngine(
     local: createLocalQuerier(serving),
     async close() {
       clearInterval(diskWatch);
+      idleChecks.close();
       await threads.pool.close();
       await sql.close();
       await duck.close();

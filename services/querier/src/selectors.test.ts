@@ -155,3 +155,19 @@ it('raises no error that quotes a hidden row', async () => {
   expect(await visibleIds('hot', ['{service_name="pay"}'], { kind: 'sql', sql })).toBe('b');
   await expect(visibleIds('hot', [], { kind: 'sql', sql: 'EXPLAIN FROM logs' })).rejects.toThrow('has selectors');
 });
+
+it.each([undefined, 1000])('hides the series of teams from shared rules, with the step %s', async (stepMs) => {
+  const ticket = {
+    kind: 'promql',
+    tenant: 'hot',
+    q: 'orders_total',
+    startMs: timeMs,
+    endMs: timeMs + 9000,
+    stepMs,
+  } as const;
+  for (const [hidesTeams, ids] of [
+    [undefined, 'acej'],
+    [true, 'ace'],
+  ] as const)
+    expect(idsIn(parsePromqlResult((await querier.get({ ...ticket, hidesTeams })).batches))).toBe(ids);
+});

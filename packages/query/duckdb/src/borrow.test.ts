@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { RecordBatch } from 'apache-arrow';
 import { borrowConnection } from './borrow.ts';
 import type { Connection } from './connection.ts';
 import { type Database, openDatabase } from './database.ts';
@@ -48,13 +49,17 @@ it('takes one memory for all batches where that is asked for', async () => {
     FROM range(50000) t(i)`;
   const apart = await (await connection.query(sql)).batches();
   const buffers = new Set<ArrayBufferLike>();
+  const rowsOf = (batch: RecordBatch) => {
+    const [a, s, b, l, n] = batch.schema.names.map((name) => [...batch.getChild(name)!]);
+    return a!.map((_, i) => `${a![i]} ${s![i]} ${b![i]} ${l![i].get(0)} ${l![i].get(1)} ${l![i].length} ${n![i]}`);
+  };
   const batches: string[] = [];
   const result = await connection.query(sql, { reuseMemory: true, batchRows: 4096 });
   for await (const batch of result) {
     buffers.add(batch.getChild('a')!.data[0]!.values.buffer);
-    for (const row of batch) batches.push(String(row));
+    batches.push(...rowsOf(batch));
   }
-  expect(batches).toEqual(apart.flatMap((batch) => [...batch].map(String)));
+  expect(batches).toEqual(apart.flatMap(rowsOf));
   expect(batches).toHaveLength(50_000);
   expect(buffers.size).toBe(1);
 });

@@ -1,3 +1,4 @@
+export { labelNameOf } from '@signaldb/tables/otlp-names';
 export { countSeries } from './cardinality.ts';
 export { pointDelayMsMax } from './exemplars.ts';
 export { type Listing, listMetadata, listUnlabelledMetadata } from './lists.ts';
@@ -5,9 +6,7 @@ export { contextMs } from './merge/times.ts';
 export { DamagedSegment } from './roll-up/segment.ts';
 export { appliesToSegments } from './roll-up/select-rows.ts';
 export { metricTables } from './rows/metric.ts';
-export { labelNameOf } from './rows/otlp-names.ts';
 export type { HeadRequest } from './select/head-request.ts';
-export { tooManySamples, tooManySeries } from './select/plan.ts';
 export {
   type GroupChoice,
   type HeadAnswer,

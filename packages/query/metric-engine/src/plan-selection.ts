@@ -62,7 +62,7 @@ export async function planSelection(store: MetricStore, selection: Selection, sh
   const isWanted: PlanOptions['isWanted'] =
     share &&
     ((...stream) => {
-      const isIn = isInShare(share, ...stream);
+      const isIn = isInShare(share, seriesMax, ...stream);
       if (isIn === undefined) throw tooManySeries(seriesMax);
       return isIn;
     });

@@ -150,23 +150,29 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
   reader.release();
 }
 
-async function* select(store: MetricStore, selection: Selection, share?: Share): AsyncGenerator<StoredSeries[]> {
-  const plan = await planSelection(withoutEmptyHours(store, selection.matchers), selection, share).catch((error) => {
-    const hasTooManySeries = error instanceof QueryError && error.limit === 'seriesMax';
-    if (!hasTooManySeries || !selection.isStreamed || share?.count === sharesMax) throw error;
-  });
-  if (!plan) {
-    for (const smaller of splitShare(share)) yield* select(store, selection, smaller);
-    return;
-  }
-  const { times, lone, batched } = plan;
-  for (const streams of lone)
-    for (const reader = new LoneSeries(streams, times, { store, warn: selection.warn }); !reader.isDone; ) {
-      const series = reader.nextBatch();
-      if (series.length > 0) yield series;
-      await store.slice.pause();
+async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
+  let shares: (Share | undefined)[] = [undefined];
+  while (shares.length > 0) {
+    const share = shares[0];
+    const plan = await planSelection(withoutEmptyHours(store, selection.matchers), selection, share).catch((error) => {
+      const hasTooManySeries = error instanceof QueryError && error.limit === 'seriesMax';
+      if (!hasTooManySeries || !selection.isStreamed || share?.count === sharesMax) throw error;
+    });
+    if (!plan) {
+      // Shares have about the same size, so the remaining ones wouldn't fit either.
+      shares = shares.flatMap(splitShare);
+      continue;
     }
-  if (batched) yield* readBatches(store, selection, batched);
+    shares.shift();
+    const { times, lone, batched } = plan;
+    for (const streams of lone)
+      for (const reader = new LoneSeries(streams, times, { store, warn: selection.warn }); !reader.isDone; ) {
+        const series = reader.nextBatch();
+        if (series.length > 0) yield series;
+        await store.slice.pause();
+      }
+    if (batched) yield* readBatches(store, selection, batched);
+  }
 }
 
 /** The series of a store, for one PromQL query. */

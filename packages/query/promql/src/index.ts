@@ -21,7 +21,7 @@ export { regroup } from './histogram/layout.ts';
 export type { Expression } from './parse/ast.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';
 export { dependsOnRange } from './parse/walk.ts';
-export { formatQuery, selectorsIn } from './print/format-query.ts';
+export { formatQuery, selectorsIn, withMatchers } from './print/format-query.ts';
 export { syntaxTreeOf } from './print/syntax-tree.ts';
 export { isAboutNames } from './vector/annotations.ts';
 export { LabelGroups } from './vector/label-groups.ts';

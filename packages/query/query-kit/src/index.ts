@@ -1,3 +1,4 @@
+export { type Task, taskOf } from '@signaldb/runtime/scheduler';
 export { firstBytes } from './first-bytes.ts';
 export {
   allRows,
@@ -18,4 +19,3 @@ export { longRange, markDoubles, markLongs } from './number-range.ts';
 export { type ReadAheadOptions, readAhead } from './read-ahead.ts';
 export { countUpTo, partitionPoint, type RowLists, rowsByKey } from './sorted.ts';
 export { detached, isSameText, markEqual, markTexts, type TextValues, textOf, viewOf } from './texts.ts';
-export { TimeSlice, untilIdle } from './time-slice.ts';

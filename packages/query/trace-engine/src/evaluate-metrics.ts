@@ -14,8 +14,8 @@ import {
 import { evaluateCompare } from './compare/compare-spans.ts';
 import { type SampledSpans, sampleCompare } from './compare/sample-spans.ts';
 import { startsOfSteps } from './metrics/collect.ts';
-import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
-import type { FunctionOptions } from './metrics/fill-aggregation.ts';
+import { evaluateFunction } from './metrics/evaluate-function.ts';
+import { type FunctionOptions, scanOfAll } from './metrics/fill-aggregation.ts';
 import { withStoppedSeries } from './metrics/lookback.ts';
 import { needsOfMetrics } from './metrics/use-summaries.ts';
 import { spanNodes } from './run/paths.ts';
@@ -55,8 +55,9 @@ export interface MetricsResult {
   readonly inspected: readonly Inspected[];
 }
 
-/** Whether summaries and roll-ups may have all that a query reads. */
-export const isSummarized = ({ series }: MetricsQuery): boolean =>
+/** Whether summaries and roll-ups may have all that a query reads, or its lookback, which goes by start times. */
+export const isSummarized = ({ series, countsAtEnd, lookbackNs }: MetricsQuery): boolean =>
+  (!countsAtEnd || lookbackNs !== undefined) &&
   spanNodes(series).every((node) => node.node === 'metrics' && needsOfMetrics(node) !== undefined);
 
 /** Evaluates a metrics query. @throws QueryError */
@@ -113,10 +114,10 @@ async function seriesOf(
   node: Metrics | Compare,
   options: FunctionOptions,
   hasSpans: boolean,
-  { query: { lookbackNs }, evaluate = evaluateFunction }: MetricsOptions,
+  { query: { lookbackNs, countsAtEnd }, evaluate = evaluateFunction }: MetricsOptions,
 ): Promise<readonly SparseSeries[]> {
   if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: scanOfAll(options) });
-  const series = await evaluate(node, options);
+  const series = await evaluate(countsAtEnd ? { ...node, countsAtEnd } : node, options);
   if (node.field !== undefined) return series;
   if (node.by.length > 0) return lookbackNs ? withStoppedSeries(series, node, lookbackNs, options) : series;
   // A count without `by()` is 0 if no span matches, as in Tempo. Without any spans, that needs a lookback.

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
-import { makeVector, Table, Utf8, vectorFromArray } from 'apache-arrow';
+import { makeData, makeVector, Table, Utf8 } from 'apache-arrow';
 import { readTrace } from './read-trace.ts';
 import { type SpanGroup, spanGroup } from './run/span-group.ts';
 import { spanIdOf } from './testing/plain-span.ts';
@@ -48,13 +48,19 @@ class CountedRows implements RowGroup {
   }
 }
 
+/** ASCII texts of one length. Arrow's builder would take a second for them. */
+function equalTexts(texts: readonly string[]) {
+  const valueOffsets = Int32Array.from({ length: texts.length + 1 }, (_, i) => i * texts[0]!.length);
+  return makeVector(makeData({ type: new Utf8(), valueOffsets, data: Buffer.from(texts.join('')) }));
+}
+
 /** One trace in several groups, the newest spans first. */
 function largeTrace(): SpanGroup[] {
   return Array.from({ length: groupCount }, (_, i) => {
     const numbers = Array.from({ length: spansOfGroup }, (_span, at) => (groupCount - 1 - i) * spansOfGroup + at);
     const { batches } = new Table({
-      trace_id: vectorFromArray(new Array(spansOfGroup).fill(traceId), new Utf8()),
-      span_id: vectorFromArray(numbers.map(spanIdOf), new Utf8()),
+      trace_id: equalTexts(numbers.map(() => traceId)),
+      span_id: equalTexts(numbers.map(spanIdOf)),
       start_time: makeVector(BigInt64Array.from(numbers, BigInt)),
     });
     return spanGroup(`group ${i}`, new CountedRows(rowGroupOfBatch(batches[0]!)));

@@ -1,7 +1,7 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 
 import type { Column, RowGroup } from '@signaldb/columns';
-import { allRows, isEmpty, type Mask, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
+import { allRows, isEmpty, type Mask, type TextValues, taskOf, textOf } from '@signaldb/query-kit';
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
 import { FirstValues } from './first-values.ts';
@@ -86,7 +86,7 @@ async function addNamesOfGroups(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const paths = [...names.keys()].map((place) => places[place].keys);
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   for await (const [{ rows }] of groupsAhead(groups, { pathsOf: () => paths, signal })) {
     addNamesOfAll(names, rows, await rows.read(paths, signal));
     await slice.pause();
@@ -206,7 +206,7 @@ async function addRolledUp(
   { needs, sets, add }: GroupReader,
   { condition, signal }: TaggedSpans,
 ): Promise<void> {
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const unusable = await forFiles(tenant.rollUps, async (rollUp) => {
     const [set] = needs ? setsFor(rollUp.summary, rollUp.summary.blocks[0]!, needs, sets) : [];
     const groups = needs && set && (await selectPresent(rollUp, set, { condition, needs }));
@@ -256,7 +256,7 @@ async function addValuesOfGroups(
   const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
   const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
   const pathsOf = (group: SpanGroup) => (known(group) ? undefined : paths);
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   for await (const [group] of groupsAhead(groups, { pathsOf, bytesMax: traceLimit?.sideBytesMax, signal })) {
     const kept = known(group);
     for (const value of kept ?? []) found.add(value);

@@ -146,6 +146,8 @@ export interface Metrics {
   /** For `quantile_over_time`, numbers from 0 to 1. Each results in a series with the label `p`. */
   readonly quantiles: readonly number[];
   readonly by: readonly Field[];
+  /** Whether a span counts in the step of its end. It is set for evaluation, from `MetricsQuery.countsAtEnd`. */
+  readonly countsAtEnd?: boolean;
   readonly at: Position;
 }
 

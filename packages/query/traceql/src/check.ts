@@ -44,6 +44,8 @@ export interface MetricsQuery {
   readonly exemplarsMax: number | undefined;
   /** `with(lookback=1h)`: counts and rates also have the series that had spans in this time before the range. */
   readonly lookbackNs?: bigint;
+  /** `with(time="end")`: a span counts at `countedEndOf`, and not at its start. */
+  readonly countsAtEnd?: boolean;
   /** `with(sample=0.1)`: `compare()` may count only this share of the spans. It is 0 for `sample=true`. */
   readonly sampleShareMin?: number;
   /** `with(scan=false)`: only the hours count that the roll-up of calls can answer. */
@@ -71,12 +73,13 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
-  const { exemplars, lookback, scan } = query.hints;
+  const { exemplars, lookback, scan, time } = query.hints;
   const sampleShareMin = query.series.node === 'compare' ? sampleShareOf(query.hints) : undefined;
   return {
     series: new QueryChecker().series(query.series),
     exemplarsMax: exemplarsOf(exemplars),
     ...(lookback && { lookbackNs: lookbackOf(lookback, text) }),
+    ...(time && isEnd(time, query.series, text) && { countsAtEnd: true }),
     ...(scan?.type === 'bool' && !scan.value && { isWithoutScan: true }),
     ...(sampleShareMin !== undefined && { sampleShareMin }),
   };
@@ -87,6 +90,13 @@ function sampleShareOf(hints: Hints): number | undefined {
   const hint = hints.sample ?? hints.span_sample ?? hints.trace_sample;
   if (hint?.type === 'float') return hint.value > 0 && hint.value < 1 ? hint.value : undefined;
   return isTrue(hint) ? 0 : undefined;
+}
+
+function isEnd(hint: Literal, series: SeriesExpression, text: string): boolean {
+  const at = positionIn(text, text.search(/\btime\s*=[^{}]*$/));
+  if (hint.type !== 'string' || !['start', 'end'].includes(hint.value)) throw typeError(at, 'time is "start" or "end"');
+  if (hint.value === 'end' && series.node === 'compare') throw typeError(at, 'compare() counts spans at their start');
+  return hint.value === 'end';
 }
 
 const lookbackNsMax = 744n * 3_600_000_000_000n;

@@ -23,7 +23,14 @@ export {
   samplesMax,
   sortByLabels,
 } from './values/series.ts';
-export { type MetricsRange, stepOf, type TimeSteps, timeSteps } from './values/time-steps.ts';
+export {
+  countedDurationNsMax,
+  countedEndOf,
+  type MetricsRange,
+  stepOf,
+  type TimeSteps,
+  timeSteps,
+} from './values/time-steps.ts';
 export { calculateScalars, isDuration } from './values/units.ts';
 export {
   compareText,

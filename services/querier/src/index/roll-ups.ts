@@ -6,15 +6,17 @@ import { earliest, latest, nsPerMs, type TimeRange } from '@signaldb/query-kit/t
 import type { ReadRange } from '@signaldb/side-files';
 import {
   digestOfHour,
+  findCovering,
   type HourRange,
   hourMs,
   hourRangeOf,
   hoursOfSegment,
+  type Period,
   periodsOf,
   type RollUpKind,
   type RollUpSegment,
 } from '@signaldb/side-files/day-index';
-import { type IndexRoot, indexIdOf, indexObjectOf } from '@signaldb/side-files/trace-index';
+import { type FileIds, fileIdsOf, type IndexRoot, indexIdOf, indexObjectOf } from '@signaldb/side-files/trace-index';
 import pMap from 'p-map';
 import type { SideFiles } from '../files/side-files.ts';
 import type { TableFile } from '../files/table-file.ts';
@@ -30,6 +32,8 @@ export interface MatchingSegment {
   readonly baseHour: number;
   /** The hours that count, in ascending order. */
   readonly hours: readonly number[];
+  /** The files of these hours that were committed after it was built. They are in the rest. */
+  readonly added: readonly TableFile[];
   /** All hours that it has. */
   readonly allHours: readonly number[];
   /** Reads a part and keeps it in memory. Undefined if the object is missing or unavailable, or `open` throws ParquetError. */
@@ -42,7 +46,7 @@ export interface MatchingSegment {
   read<T>(open: (read: ReadRange) => Promise<T>): Promise<T | undefined>;
 }
 
-/** Each row of a table is either in the `hours` of one segment, or in `rest`. */
+/** Each row of a table is either in one segment, or in `rest`. */
 export interface RollUps {
   /** In the order of their first hours. The hours of one day's segments may alternate. */
   readonly segments: readonly MatchingSegment[];
@@ -59,8 +63,10 @@ export interface RollUpOptions {
   readonly isWanted?: (hour: number) => boolean;
   /** The hours of a segment that it rejects are in the rest. It is called for several segments at once. */
   readonly accepts?: (segment: MatchingSegment) => Promise<boolean> | boolean;
-  /** Set if rows never repeat or replace others. Uncommitted rows are then in the rest, and their hours still count. */
-  readonly isAdditive?: boolean;
+}
+
+interface Match extends Pick<MatchingSegment, 'hours' | 'added'> {
+  readonly segment: RollUpSegment;
 }
 
 type IndexReader = Pick<SideFiles, 'getOfIndex' | 'readOfIndex'>;
@@ -77,7 +83,7 @@ export async function findRollUps(
   reader: IndexReader,
   table: TableSnapshot,
   kind: RollUpKind,
-  { times: { min = 0n, max = latest }, isWanted = () => true, accepts = () => true, isAdditive = false }: RollUpOptions,
+  { times: { min = 0n, max = latest }, isWanted = () => true, accepts = () => true }: RollUpOptions,
 ): Promise<RollUps> {
   const none = { segments: [], rest: table, restWithout: () => table };
   const [firstHour, endHour] = [Number((min + hourNs - 1n) / hourNs), Number((max + 1n) / hourNs)];
@@ -89,57 +95,87 @@ export async function findRollUps(
     .filter(({ baseHour, digests }) => baseHour < endHour && baseHour + digests.length > firstHour);
   if (candidates.length === 0) return none;
 
-  const ofManifests = await rangesOfManifests(table, root);
-  const listed = isAdditive ? table.files.filter(isCommitted) : table.files;
-  const periods = periodsOf([...ofManifests.flat(), ...listed.flatMap(rangesOfRows)]);
-  const ofDays = Map.groupBy(candidates, ({ baseHour }) => Math.floor(baseHour / 24));
-  const matching = new Map<RollUpSegment, number[]>();
-  for (const [i, { first, last }] of periods.entries()) {
-    if (first < firstHour || last >= endHour) continue;
-    const digest = digestOfHour(kind, periods, i);
-    const segment = ofDays.get(Math.floor(first / 24))?.find((one) => one.digests[first - one.baseHour] === digest);
-    if (!segment) continue;
-    const hours = Array.from({ length: last - first + 1 }, (_, k) => first + k);
-    if (hours.every((hour) => isWanted(hour))) matching.set(segment, [...(matching.get(segment) ?? []), ...hours]);
-  }
-
   const { location } = table.metadata;
-  const opened = Array.from(matching, ([segment, hours]) => openSegment(reader, location, segment, hours));
+  const idOf = fileIdsOf(root, location);
+  const ofManifests = await rangesOfManifests(table, root, idOf);
+  const listed = kind.isAdditive ? table.files.filter(isCommitted) : table.files;
+  const periods = periodsOf([...ofManifests.flat(), ...listed.flatMap((file) => rangesOfRows(file, idOf))]);
+  const ofDays = Map.groupBy(candidates, ({ baseHour }) => Math.floor(baseHour / 24));
+  async function match({ first, last }: Period, index: number): Promise<Match[]> {
+    if (first < firstHour || last >= endHour) return [];
+    const hours = Array.from({ length: last - first + 1 }, (_, k) => first + k);
+    const built = ofDays.get(Math.floor(first / 24))?.filter((one) => one.digests[first - one.baseHour] != null) ?? [];
+    if (built.length === 0 || !hours.every((hour) => isWanted(hour))) return [];
+    const digest = digestOfHour(kind, periods, index);
+    const segment = built.find((one) => one.digests[first - one.baseHour] === digest);
+    if (segment || !kind.isAdditive) return segment ? [{ segment, hours, added: [] }] : [];
+    const isWithin = ([hour]: HourRange): boolean => hour >= first && hour <= last;
+    const manifests = table.manifests.filter((_, i) => ofManifests[i]!.some(isWithin));
+    const files = [listed, ...(await Promise.all(manifests.map((one) => one.files())))].flat().flatMap((file) => {
+      const range = rangeOfFile(file, idOf);
+      return isWithin(range) ? { file, sequence: file.sequenceNumber ?? 0, hash: range[2] } : [];
+    });
+    const found = findCovering(files, hours, built);
+    return found ? [{ segment: found.segment, hours, added: found.added.map(({ file }) => file) }] : [];
+  }
+  const matches = (await pMap(periods, match, { concurrency: readsAtOnce })).flat();
+  const opened = Array.from(
+    Map.groupBy(matches, ({ segment }) => segment),
+    ([segment, own]) => ({
+      ...openSegment(reader, location, segment),
+      hours: own.flatMap(({ hours }) => hours),
+      added: own.flatMap(({ added }) => added),
+    }),
+  );
   const accepted = await pMap(opened, (segment) => accepts(segment), { concurrency: readsAtOnce });
   const segments = opened.filter((_, i) => accepted[i]);
-  const restWithout = (used: readonly MatchingSegment[]): LazyFiles =>
-    withoutHours(table, ofManifests, new Set(used.flatMap(({ hours }) => hours)));
+  const restWithout = (used: readonly MatchingSegment[]): LazyFiles => {
+    const { files, manifests } = withoutHours(table, ofManifests, new Set(used.flatMap(({ hours }) => hours)));
+    return { files: [...used.flatMap(({ added }) => added), ...files], manifests };
+  };
   return { segments, rest: restWithout(segments), restWithout };
 }
 
 /** Reads only the manifests that are newer than the root, or have deleted rows. */
-function rangesOfManifests({ manifests }: LazyFiles, { hours = {} }: IndexRoot): Promise<(readonly HourRange[])[]> {
+function rangesOfManifests(
+  { manifests }: LazyFiles,
+  { hours = {} }: IndexRoot,
+  idOf: FileIds,
+): Promise<(readonly HourRange[])[]> {
   return pMap(
     manifests,
-    async (one) => (!one.hasDeletes && hours[indexIdOf(one.path)]) || (await one.files()).map(rangeOfFile),
+    async (one) =>
+      (!one.hasDeletes && hours[indexIdOf(one.path)]) || (await one.files()).map((file) => rangeOfFile(file, idOf)),
     { concurrency: readsAtOnce },
   );
 }
 
-const rangesOfRows = (file: TableFile): HourRange[] =>
-  file.hours?.map((hour) => [hour, hour, Number.NaN]) ?? [rangeOfFile(file)];
+const rangesOfRows = (file: TableFile, idOf: FileIds): HourRange[] =>
+  file.hours?.map((hour) => [hour, hour, Number.NaN]) ?? [rangeOfFile(file, idOf)];
 
-function rangeOfFile({ source, deletes, times: { min = earliest, max = latest } }: TableFile): HourRange {
+/** Without `idOf`, it has no digest. */
+function rangeOfFile(
+  { source, deletes, times: { min = earliest, max = latest } }: TableFile,
+  idOf?: FileIds,
+): HourRange {
   return hourRangeOf({
-    id: source.kind === 'object' && !deletes ? indexIdOf(source.uri, source.stamp) : undefined,
+    id: source.kind === 'object' && !deletes ? idOf?.(source.uri, source.stamp) : undefined,
     minMs: Number(min / nsPerMs),
     maxMs: Number(max / nsPerMs),
     isOwn: source.kind === 'hot' || (source.kind === 'object' && source.stamp === undefined),
   });
 }
 
-function openSegment(reader: IndexReader, table: string, segment: RollUpSegment, hours: number[]): MatchingSegment {
+function openSegment(
+  reader: IndexReader,
+  table: string,
+  segment: RollUpSegment,
+): Omit<MatchingSegment, 'hours' | 'added'> {
   const uri = indexObjectOf(table, segment.name);
   return {
     uri,
     bytes: segment.bytes,
     baseHour: segment.baseHour,
-    hours,
     allHours: hoursOfSegment(segment),
     get: (...part) => reader.getOfIndex(uri, ...part, false),
     read: (open) => reader.readOfIndex(uri, open),

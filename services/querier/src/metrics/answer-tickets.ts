@@ -42,8 +42,7 @@ import { hourMs } from '@signaldb/side-files/day-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
-import { cachedSteps, timesRead } from './cached-steps.ts';
-import { type EvaluateSteps, inFittingParts } from './churned-steps.ts';
+import { cachedSteps, type EvaluateSteps, timesRead } from './cached-steps.ts';
 import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 import { withoutTeams } from './without-teams.ts';
 
@@ -120,6 +119,8 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       expression,
       keepsSampleTimes: ticket.keepsSampleTimes,
       limits: { samplesMax, seriesMax, stepsMax },
+      streamsAggregations: context.config.streamsAggregations,
+      dividesSteps: true,
       signal: run.signal,
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),
@@ -127,14 +128,15 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
     const stored = ticket.hidesTeams ? withoutTeams(sourceOfTenants(stores)) : sourceOfTenants(stores);
     if (stepMs === undefined)
       return withOneSpelling(stored, (source) => instantQuery(q, endMs, { ...options, source }));
-    const whole: EvaluateSteps = (steps, onUsage) =>
+    const isLarge =
+      !isHourly &&
+      times.endMs - times.startMs < endMs - startMs + hourMs &&
+      !dependsOnRange(expression) &&
+      hasManyRows(store, listed);
+    const ofSteps: EvaluateSteps = (steps, onUsage) =>
       withOneSpelling(stored, (source) =>
-        rangeQuery(q, { ...steps, stepMs }, { ...options, source, ...(onUsage && { onUsage }) }),
+        rangeQuery(q, { ...steps, stepMs }, { ...options, source, isLarge, ...(onUsage && { onUsage }) }),
       );
-    const isLarge = !isHourly && times.endMs - times.startMs < endMs - startMs + hourMs && hasManyRows(store, listed);
-    const ofSteps = dependsOnRange(expression)
-      ? whole
-      : inFittingParts(whole, { stepMs, seriesMax, samplesMax, isLarge });
     // The cache knows the files of one tenant, with all of their permitted series.
     if (stores.size > 1 || ticket.hidesTeams) return ofSteps({ startMs, endMs });
     return cachedSteps(

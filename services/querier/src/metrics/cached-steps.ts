@@ -15,8 +15,10 @@ import type { PartialResults, StepsPart } from '@signaldb/query-kit/partial-resu
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { sourceOf } from '../row-groups/row-groups.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
-import type { EvaluateSteps } from './churned-steps.ts';
 import { sourcesOf } from './rolled-up-points.ts';
+
+/** Evaluates the steps within some times. */
+export type EvaluateSteps = (steps: Times, onUsage?: (usage: Usage) => void) => Promise<QueryResult>;
 
 interface RangeQuery extends Pick<TicketOf<'promql'>, 'tenant' | 'q' | 'lookbackMs'>, Times {
   readonly stepMs: number;
@@ -32,7 +34,7 @@ interface Evaluated {
 
 function usageOf(parts: readonly StepsPart<Evaluated>[]): Usage {
   const values = [...new Set(parts.map(({ value }) => value))];
-  const total = (limit: keyof Usage) => values.reduce((sum, { usage }) => sum + usage[limit], 0);
+  const total = (limit: 'samples' | 'series') => values.reduce((sum, { usage }) => sum + usage[limit], 0);
   return { samples: total('samples'), series: total('series') };
 }
 

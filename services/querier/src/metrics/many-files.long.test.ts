@@ -72,7 +72,9 @@ it('aggregates a range with ten times the series that a query may select', async
   expect(valuesOf(await ask({ ...steps, q: 'sum(queue)' }, limit))).toEqual([hours.map((hour) => 2 * hour)]);
   const inWindows = await ask({ ...steps, q: 'count(last_over_time(queue[2d]))' }, limit);
   expect(valuesOf(inWindows)).toEqual([hours.map((hour) => 1 + Math.min(48, hour + 1))]);
-  for (const q of ['queue', 'last_over_time(queue[2d])', 'sum(queue) - sum(queue @ start())'])
+  const growth = await ask({ ...steps, q: 'sum(queue) - sum(queue @ start())' }, limit);
+  expect(valuesOf(growth)).toEqual([hours.map((hour) => 2 * hour)]);
+  for (const q of ['queue', 'last_over_time(queue[2d])'])
     await expect(ask({ ...steps, q }, limit)).rejects.toThrow('querier.promqlSeriesMax');
 });
 

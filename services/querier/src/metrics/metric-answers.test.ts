@@ -126,6 +126,7 @@ describe('the tickets of Prometheus’ API', () => {
 
   it.each([
     [instant('sum('), Status.INVALID_ARGUMENT, '1:5: parse error'],
+    [instant('count({job="shop"})'), Status.RESOURCE_EXHAUSTED, 'querier.promqlSeriesMax'],
     [instant('{job="shop"}'), Status.RESOURCE_EXHAUSTED, 'querier.promqlSeriesMax'],
     [{ ...instant('orders_total'), startMs: t0, stepMs: 200 }, Status.RESOURCE_EXHAUSTED, 'querier.promqlSamplesMax'],
     [{ ...instant('orders_total'), startMs: t0, stepMs: 1 }, Status.INVALID_ARGUMENT, 'querier.promqlStepsMax'],

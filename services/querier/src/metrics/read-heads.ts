@@ -48,7 +48,12 @@ export function headReader(
   return {
     async head(request) {
       const answers = Array.from(byWriter, ([location, names]) =>
-        askWriter(origins.clients.get(location), { tenant, generations: [...names] }, request, pacing.signal),
+        askWriter(
+          origins.clients.get(location),
+          { tenant, generations: [...names], rule: pacing.slice.rule },
+          request,
+          pacing.signal,
+        ),
       );
       return decodeHeadParts((await Promise.all(answers)).flat());
     },
@@ -70,7 +75,7 @@ function localReader(tables: readonly HeadTable[], { slice }: Pacing): HeadReade
 
 async function askWriter(
   client: ReturnType<FileOrigins['clients']['get']>,
-  listed: { readonly tenant: string; readonly generations: readonly string[] },
+  listed: { readonly tenant: string; readonly generations: readonly string[]; readonly rule: string | undefined },
   { matchers, startMs, endMs, resourceLabels, policy, ...rest }: HeadRequest,
   signal: AbortSignal,
 ): Promise<Uint8Array[]> {

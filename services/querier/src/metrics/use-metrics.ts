@@ -6,7 +6,7 @@ import {
   type TenantStores,
   type Times,
 } from '@signaldb/metric-engine';
-import { TimeSlice } from '@signaldb/query-kit';
+import { taskOf } from '@signaldb/query-kit';
 import { ownerLabel } from '@signaldb/query-kit/policy';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { QuerierConfig } from '../config.ts';
@@ -58,7 +58,7 @@ export function useMetrics<T>(
     isLazy: usesRollUps,
   }));
   return scanTables(context, requests, run, async (listed) => {
-    const slice = new TimeSlice(signal);
+    const slice = taskOf(signal);
     const storeOf = ({ listed: tables, store }: StoredPoints): MetricStore => {
       const head = headReader(context, tables, { slice, signal });
       return {

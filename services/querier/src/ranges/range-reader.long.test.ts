@@ -158,3 +158,15 @@ it('stays within its size, and deletes what is forgotten or purged', async () =>
   await reader().purge();
   expect([files(), errors]).toEqual([[], []]);
 });
+
+it.each([false, true])('deletes what nobody has read for four days (after a restart: %p)', async (isRestarted) => {
+  const { reader, restart, read, files } = await setUp();
+  const filesAfter = async (days: number) => {
+    reader().forgetIdle(Date.now() + days * 86_400_000);
+    await reader().settled();
+    return files().length;
+  };
+  await read(0, 100);
+  if (isRestarted) await restart();
+  expect([await filesAfter(3.9), await filesAfter(4.1)]).toEqual([1, 0]);
+});

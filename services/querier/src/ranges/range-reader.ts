@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type GetOptions, type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import { orAborted } from '@signaldb/runtime/async';
-import { Cache, type Charge } from '@signaldb/runtime/cache';
+import { Cache, type Charge, cacheIdleDaysMax } from '@signaldb/runtime/cache';
 import { CachedObject } from './cached-object.ts';
 import { type Fetched, HedgedReads, unknownObject } from './hedged-reads.ts';
 import type { Extent } from './plan-requests.ts';
@@ -24,6 +24,8 @@ export interface RangeReaderOptions {
 interface Entry {
   readonly file: RangeFile;
   readonly charge: Charge;
+  /** Unix time. */
+  usedMs: number;
   /** Unknown for a file of an earlier process, until it is read. */
   opened?: { readonly id: string; readonly object: CachedObject };
 }
@@ -31,6 +33,8 @@ interface Entry {
 /** Together, these bound the memory of the cache's index to about 80 MiB. */
 const objectsMax = 32_768;
 const rangesMax = 200_000;
+/** Nothing reports replaced segments of indexes, or what has expired while the querier was stopped. */
+const idleMsMax = cacheIdleDaysMax * 86_400_000;
 /** Beyond this, reads wait for the disk. */
 const unwrittenBytesMax = 32 << 20;
 /** The disk's free space is measured after so many new bytes. */
@@ -72,6 +76,11 @@ export class RangeReader {
     this.#entries.deleteWhere((_, { opened }) => opened !== undefined && isGone(opened.id));
   }
 
+  /** Deletes the ranges of objects that nobody has read for days. */
+  forgetIdle(nowMs = Date.now()): void {
+    this.#entries.deleteWhere((_, { usedMs }) => nowMs - usedMs > idleMsMax);
+  }
+
   /** Deletes all ranges. Erased values may also be in manifests, indexes and the files of an earlier process. */
   purge(): Promise<void> {
     this.#entries.deleteWhere(() => true);
@@ -92,6 +101,7 @@ export class RangeReader {
     const name = hash('sha256', id).slice(0, 32);
     const known = this.#entries.get(name);
     const entry = known ?? this.#add(name, `${name}-${randomBytes(6).toString('hex')}.1`, 0);
+    entry.usedMs = Date.now();
     entry.opened ??= { id, object: this.#open(key, name, entry, known !== undefined) };
     const read = entry.opened.object.read({ start, end: start + length, gapBytesMax }).catch(async (error) => {
       if (!(error instanceof RangeFileError)) throw error;
@@ -149,8 +159,9 @@ export class RangeReader {
     }
   }
 
-  #add(name: string, file: string, bytes: number): Entry {
-    const entry = this.#entries.add(name, (charge) => ({ file: new RangeFile(join(this.#options.dir, file)), charge }));
+  #add(name: string, inDir: string, bytes: number, usedMs = 0): Entry {
+    const file = new RangeFile(join(this.#options.dir, inDir));
+    const entry = this.#entries.add(name, (charge) => ({ file, charge, usedMs }));
     entry.charge(bytes);
     return entry;
   }
@@ -179,10 +190,10 @@ export class RangeReader {
       const { size, atimeMs, mtimeMs } = statSync(join(dir, file));
       return { file, size, usedMs: Math.max(atimeMs, mtimeMs) };
     });
-    for (const { file, size } of files.sort((a, b) => a.usedMs - b.usedMs)) {
+    for (const { file, size, usedMs } of files.sort((a, b) => a.usedMs - b.usedMs)) {
       const name = fileName.exec(file)?.[1];
       if (name === undefined) rmSync(join(dir, file), { recursive: true, force: true });
-      else this.#add(name, file, size);
+      else this.#add(name, file, size, usedMs);
     }
   }
 }

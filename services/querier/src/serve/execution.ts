@@ -4,12 +4,14 @@ import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
+import { Task, taskOf } from '@signaldb/runtime/scheduler';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
+import { taskPathOf } from '../query/ticket-keys.ts';
+import type { QuerySlots } from './query-slots.ts';
 import type { RunningQueries } from './running-queries.ts';
-import type { TeamQueue } from './team-queue.ts';
 
 export interface ExecutionOptions {
   readonly guard: Pick<MemoryGuard, 'admitQuery' | 'mayEnd' | 'growthFromNow'>;
@@ -17,7 +19,7 @@ export interface ExecutionOptions {
   readonly inFlight?: InFlight | undefined;
   /** Lists them, and cancels them. */
   readonly running?: RunningQueries | undefined;
-  readonly teams?: TeamQueue | undefined;
+  readonly slots?: QuerySlots | undefined;
   readonly metrics: Pick<QuerierMetrics, 'started'>;
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
@@ -30,7 +32,7 @@ export interface ExecutionOptions {
 export const uncounted = {
   inFlight: undefined,
   running: undefined,
-  teams: undefined,
+  slots: undefined,
   metrics: { started: () => () => {} },
 };
 
@@ -41,11 +43,12 @@ export class Execution {
   readonly #options: ExecutionOptions;
   readonly #ticket: DescribedTicket;
   readonly #callSignal: AbortSignal;
+  readonly #limitMs: number;
   readonly #timer: NodeJS.Timeout;
   readonly #inFlight: Disposable | undefined;
   readonly #listed: Disposable | undefined;
   readonly #ended: (end: QueryEnd) => void;
-  /** These release its slot and its memory. */
+  /** These release its memory. */
   readonly #leave: (() => void)[] = [];
   /** This remains if the caller stops reading. */
   #end: QueryEnd = 'refused';
@@ -56,6 +59,7 @@ export class Execution {
     this.#options = options;
     this.#ticket = ticket;
     this.#callSignal = callSignal;
+    this.#limitMs = limit.ms;
     this.#inFlight = options.inFlight?.enter();
     this.run = { outcome: new Outcome(options.forClients), signal: this.#stop.signal };
     this.run.outcome.hidesCosts = 'restrictions' in ticket && ticket.restrictions !== undefined;
@@ -79,7 +83,7 @@ export class Execution {
     const { signal } = this.run;
     signal.throwIfAborted();
     try {
-      this.#leave.push(await this.#options.guard.admitQuery(signal));
+      this.#leave.push(await this.#options.guard.admitQuery(signal, this.#ticket.origin?.rule !== undefined));
     } catch (error) {
       if (signal.aborted || !(error instanceof GrpcError)) throw error;
       // Tells routers to ask another querier.
@@ -88,19 +92,27 @@ export class Execution {
   }
 
   /** Admits and runs work in this process, which the guard may end. SQL is ended together with its own process instead. */
-  async compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
-    const { guard, teams } = this.#options;
-    const { tenant, origin } = this.#ticket;
-    // Runners limit the queries of rules.
-    if (teams && origin?.share && origin.rule === undefined)
-      this.#leave.push(await teams.enter(tenant, this.run.signal, origin.share));
-    await this.admit();
+  compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
+    const { guard, slots } = this.#options;
+    const isRule = this.#ticket.origin?.rule !== undefined;
     const advice = 'and this query used the most; read fewer rows, raise the limit, or try again later';
     const end = (reason: string) => this.#stop.abort(new GrpcError(Status.RESOURCE_EXHAUSTED, `${reason}, ${advice}`));
-    this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end }));
-    const result = await work(this.run);
-    for (const leave of this.#leave.splice(0)) leave();
-    return result;
+    const attempt = async (signal: AbortSignal): Promise<T> => {
+      try {
+        await this.admit();
+        this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end, isReserved: isRule }));
+        await taskOf(signal).begin();
+        this.run.outcome.restart();
+        return await work({ ...this.run, signal });
+      } finally {
+        for (const leave of this.#leave.splice(0)) leave();
+      }
+    };
+    const { signal } = this.run;
+    // Runners limit the queries of rules.
+    if (slots && !isRule) return slots.run(this.#ticket, { signal, limitMs: this.#limitMs }, attempt);
+    new Task(taskPathOf(this.#ticket)).follow(signal);
+    return attempt(signal);
   }
 
   succeed(): void {

@@ -145,7 +145,7 @@ async function* answer(
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {
-      const batches = await execution.compute(() => options.answer(ticket, run));
+      const batches = await execution.compute((attempt) => options.answer(ticket, attempt));
       for (const batch of batches) yield { schema: batch.schema, batch };
       yield { appMetadata: isInProcess ? queryOutcome.refer!(run.outcome.summary) : run.outcome.toBytes() };
     }

@@ -5,8 +5,8 @@ import { createLogger, MemoryBudget } from '@signaldb/runtime';
 import { querierConfig, withMemory } from '../config.ts';
 import type { FlightServiceOptions } from './flight-service.ts';
 import { createLocalQuerier } from './local-querier.ts';
+import { QuerySlots } from './query-slots.ts';
 import { RunningQueries } from './running-queries.ts';
-import { TeamQueue } from './team-queue.ts';
 
 const ticket = { kind: 'promql', tenant: 'default', q: '1', startMs: 0, endMs: 0 } as const;
 const limits = { signal: new AbortController().signal, timeoutMs: 60_000, tooLong: 'the caller’s limit' };
@@ -19,7 +19,7 @@ function querierOf(answer: FlightServiceOptions['answer'], queryTimeoutMs = 120_
   const config = withMemory(querierConfig.parse({ queryTimeoutMs, teamQueriesMax: 2 }), memory);
   const querier = createLocalQuerier({
     config,
-    teams: new TeamQueue(config),
+    slots: new QuerySlots(config, 2),
     answer,
     running,
     guard: memory.guard,

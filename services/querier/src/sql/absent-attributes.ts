@@ -4,18 +4,24 @@ import { quoteLiteral } from '@signaldb/duckdb';
 import { foldedName, nodesOf } from '@signaldb/duckdb/syntax';
 import { signalTableOf } from '@signaldb/tables';
 import type { CheckedStatement } from './statement/checked-statement.ts';
+import { namedColumns } from './statement/find-used-columns.ts';
 import { shownOf, type TableView } from './table-view.ts';
 
 /** Its values are in `service_name`. As NULL, it would keep a rule from ever firing, so it stays an unknown column. */
 const serviceName = 'resource.service.name';
 
-/** The names with a dot that a statement uses as columns, and that neither a table nor the statement defines. */
-function unknownNames(statement: CheckedStatement, views: readonly TableView[]): string[] {
-  const parts = [statement, ...statement.storedViews.map(({ query }) => query)];
-  const aliases = parts.flatMap(({ tree }) => Array.from(nodesOf(tree), ({ alias = '' }) => alias));
-  const known = new Set([serviceName, ...aliases, ...views.flatMap(shownOf).map(({ name }) => name)].map(foldedName));
-  const used = parts.flatMap(({ references }) => references.columns.map(({ name }) => name.at(-1)!));
-  const unknown = used.filter((name) => name.includes('.') && !known.has(foldedName(name)));
+/** Those of some names that are attributes of a signal's table, and that none of these columns has. */
+export function attributesWithoutColumn(
+  table: string,
+  columns: readonly { readonly name: string }[],
+  names: readonly string[],
+): string[] {
+  if (!names.some((name) => name.includes('.'))) return [];
+  const prefixes = Object.keys(signalTableOf(table)?.attributes ?? {});
+  const known = new Set([serviceName, ...columns.map(({ name }) => name)].map(foldedName));
+  const unknown = names.filter(
+    (name) => prefixes.some((prefix) => name.startsWith(`${prefix}.`)) && !known.has(foldedName(name)),
+  );
   return [...new Map(unknown.map((name) => [foldedName(name), name])).values()];
 }
 
@@ -30,10 +36,11 @@ function isNotInOverflow(name: string): string {
 
 /** Gives the signals' tables a column for each attribute that the statement names and that hasn't occurred yet. */
 export function withAbsentAttributes(statement: CheckedStatement, views: readonly TableView[]): TableView[] {
-  const unknown = unknownNames(statement, views);
+  const parts = [statement, ...statement.storedViews.map(({ query }) => query)];
+  const aliases = parts.flatMap(({ tree }) => Array.from(nodesOf(tree), ({ alias: name = '' }) => ({ name })));
+  const defined = [...aliases, ...views.flatMap(shownOf)];
   return views.map((view) => {
-    const prefixes = Object.keys(signalTableOf(view.name)?.attributes ?? {});
-    const names = unknown.filter((name) => prefixes.some((prefix) => name.startsWith(`${prefix}.`)));
+    const names = attributesWithoutColumn(view.name, defined, namedColumns(statement));
     const columns = names.map((name) => ({ name, fieldId: undefined, type: 'VARCHAR', expression: 'NULL' }));
     return { ...view, shown: [...shownOf(view), ...columns], checks: names.map(isNotInOverflow) };
   });

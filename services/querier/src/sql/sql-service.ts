@@ -12,7 +12,6 @@ import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import { Outcome } from '../query/outcome.ts';
-import { allColumns } from '../tables/read-sql.ts';
 import { readError } from '../tables/table-reader.ts';
 import { factsFor, functionFacts } from './bounds/constants.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
@@ -196,9 +195,13 @@ export class SqlService {
       const { rows, bytes } = sizeOf(files);
       if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
         return undefined;
-      const stored = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
       const needs = { open, used: usedColumns(statement) };
-      const columns = await this.#tables.views.withNumbers({ name: table, columns: stored }, needs, async () => files);
+      const stored = await this.#tables.views.columnsOf(snapshot, needs);
+      const columns = await this.#tables.views.withOverflowValues(
+        { name: table, columns: stored },
+        needs,
+        async () => files,
+      );
       const view = { name: table, columns, files: [], times: allTime };
       const session = sessionSql(statement, [view], { tenant, tables: [] });
       const [described] = await sandbox.describe(session, [statement.sql]);

@@ -20,7 +20,7 @@ import { layersSql, parameterCount } from './scan/layers-sql.ts';
 import { readsRowsOf } from './scan/unread-tables.ts';
 import { type WantedFiles, wantedFiles } from './scan/wanted-files.ts';
 import { type Announcement, announcedTable } from './schemas/announcement.ts';
-import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
+import type { OverflowKinds } from './schemas/overflow-kinds.ts';
 import { allUsed } from './schemas/used-columns.ts';
 import { sessionSql, shownNames, withWindows } from './session.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
@@ -31,7 +31,7 @@ import { type RowsRequest, type ScanRequest, TableViews, type ViewsRequest } fro
 export interface StatementTablesOptions {
   readonly tables: TableList;
   readonly reader: TableReader;
-  readonly numbers: OverflowNumbers;
+  readonly numbers: OverflowKinds;
   /** Memory for the keys and current rows of primary-key tables, in bytes. */
   readonly keyBytesMax: number;
   /** Set if statements may see only some rows of the signals' tables, and no other table. */

@@ -9,13 +9,13 @@ import { allColumns } from '../tables/read-sql.ts';
 import type { MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { withAbsentAttributes } from './absent-attributes.ts';
+import { attributesWithoutColumn, withAbsentAttributes } from './absent-attributes.ts';
 import { namesIn, readColumnsOf } from './scan/read-columns.ts';
 import { withRows } from './scan/table-scan.ts';
 import type { WantedFiles } from './scan/wanted-files.ts';
 import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/announcement.ts';
-import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';
-import type { NumbersRequest, OverflowNumbers } from './schemas/overflow-numbers.ts';
+import type { KindsRequest, OverflowKinds } from './schemas/overflow-kinds.ts';
+import { overflowOnlyColumn, showsOverflow, widened, withOverflow, withType } from './schemas/overflow-values.ts';
 import type { UsedColumns } from './schemas/used-columns.ts';
 import { permittedSql } from './selectors/permitted-rows.ts';
 import { safeConditions } from './selectors/safe-conditions.ts';
@@ -44,13 +44,13 @@ const newestMax = { files: 64, bytes: 256 << 20 };
 
 /** Decides which rows and columns SQL shows for tables, and in which types. */
 export class TableViews {
-  readonly #numbers: OverflowNumbers;
+  readonly #kinds: OverflowKinds;
   readonly #marker: RowMarker;
   readonly #policy: Policy | undefined;
 
-  constructor(numbers: OverflowNumbers, marker: RowMarker, policy: Policy | undefined) {
+  constructor(kinds: OverflowKinds, marker: RowMarker, policy: Policy | undefined) {
     this.#policy = policy;
-    this.#numbers = numbers;
+    this.#kinds = kinds;
     this.#marker = marker;
   }
 
@@ -70,13 +70,13 @@ export class TableViews {
     };
     const lenient = { ...request, skipsDamaged: true };
     return Promise.all(
-      [...open.tables.values()].map(async ({ name, uuid, columns, uncommitted }) => {
-        // Only files that are newer than the schema have to be examined.
-        const all = allColumns(columns, await open.files.local(uncommitted));
+      [...open.tables.values()].map(async (table) => {
+        const { name, uuid } = table;
+        const all = await this.columnsOf(table, request);
         return {
           name,
           uuid,
-          columns: await this.withNumbers({ name, columns: all }, lenient, filesOf),
+          columns: await this.withOverflowValues({ name, columns: all }, lenient, filesOf),
           files: [],
           times: allTime,
         };
@@ -84,7 +84,7 @@ export class TableViews {
     );
   }
 
-  /** A table with the wanted rows, all their numbers, and the announced columns. */
+  /** A table with the wanted rows, all values of their attributes, and the announced columns. */
   async forRows(table: TableSnapshot, wanted: WantedFiles, request: ScanRequest): Promise<TableView> {
     const { keys } = table;
     const { files: open } = request.open;
@@ -111,32 +111,50 @@ export class TableViews {
     request: RowsRequest,
   ): Promise<TableView> {
     const { name, uuid } = table;
-    const stored = allColumns(table.columns, await request.open.files.local(table.uncommitted));
-    const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
+    const stored = await this.columnsOf(table, request);
+    const columns = await this.withOverflowValues({ name, columns: stored }, request, async () => files);
     const view = { name, uuid, columns, files: [], times, counted };
     const announced = announcedIn(request, name);
     return { ...view, ...(announced && asAnnounced(view, announced)) };
   }
 
-  /** The columns of a table, such that its attributes show the integers and the doubles in some files. */
-  async withNumbers(
+  /** A table's columns, and one for each attribute that the statement names and only the newest files' overflow has. */
+  async columnsOf(table: TableSnapshot, request: RowsRequest): Promise<readonly TableColumn[]> {
+    const { open, used, signal } = request;
+    // Only files that are newer than the schema have to be examined.
+    const columns = allColumns(table.columns, await open.files.local(table.uncommitted));
+    const attributes = attributesWithoutColumn(table.name, columns, used.named ?? []).map((name) => ({ name }));
+    if (attributes.length === 0) return columns;
+    const { newest } = await newestOf(table);
+    const overflow = await this.#kinds.of(open.files, newest, { columns, attributes, skipsDamaged: true, signal });
+    // The announcement has seen the newest files of all times, and this query may read only older ones.
+    const announced = announcedIn(request, table.name)?.columns;
+    const added = attributes.flatMap(({ name }) => {
+      const type = announced?.find((column) => column.name === name && column.fieldId === undefined)?.type;
+      return type ? { name, type, fieldId: undefined } : (overflowOnlyColumn(name, overflow) ?? []);
+    });
+    return [...columns, ...added];
+  }
+
+  /** The columns of a table, such that its attributes also show their values in the overflow columns of some files. */
+  async withOverflowValues(
     { name, columns }: Pick<TableView, 'name' | 'columns'>,
-    request: RowsRequest & Pick<NumbersRequest, 'skipsDamaged'>,
+    request: RowsRequest & Pick<KindsRequest, 'skipsDamaged'>,
     filesOf: (table: TableSnapshot) => Promise<readonly TableFile[]>,
   ): Promise<readonly TableColumn[]> {
     const { open, used, signal, areTypesKnown, skipsDamaged } = request;
-    const isWanted = (column: TableColumn): boolean => isNumberAttribute(column) && used.has(column.name);
+    const isWanted = (column: TableColumn): boolean => showsOverflow(column) && used.has(column.name);
     if (signalTableOf(name) === undefined || !columns.some(isWanted)) return columns;
     const table = open.tables.get(name)!;
     const wanted = { columns, attributes: columns.filter(isWanted), skipsDamaged, signal };
-    const overflow = await this.#numbers.of(open.files, await filesOf(table), wanted);
+    const overflow = await this.#kinds.of(open.files, await filesOf(table), wanted);
     const found = { overflow, uncommitted: await open.files.local(table.uncommitted) };
     const announced = new Map(announcedIn(request, name)?.columns.map((column) => [column.name, column.type]));
     return columns.map((column) => {
       if (!isWanted(column)) return column;
       const type = announced.get(column.name);
       const typed = type === undefined ? column : withType(column, type);
-      const isFixed = (type !== undefined && areTypesKnown) || !isNumberAttribute(typed);
+      const isFixed = (type !== undefined && areTypesKnown) || !showsOverflow(typed);
       return withOverflow(isFixed ? typed : widened(typed, found), overflow);
     });
   }

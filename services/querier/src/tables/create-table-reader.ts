@@ -1,4 +1,4 @@
-import { createManifestReader } from '@signaldb/iceberg';
+import type { ManifestReader } from '@signaldb/iceberg';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
@@ -16,8 +16,7 @@ export interface TableReaderDeps
   readonly config: Pick<QuerierConfig, 'barrierTimeoutMs' | 'hotFilesTimeoutMs' | 'logMoveWaitMsMax'>;
   /** The acceptors and writers. */
   readonly peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies' | 'watchedState'>>;
-  /** Memory for Iceberg manifests, in bytes. */
-  readonly manifestBytesMax: number;
+  readonly manifests: ManifestReader;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
 }
@@ -68,7 +67,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
   };
   return new TableReader({
     ...deps,
-    reader: createManifestReader({ store, cacheBytesMax: deps.manifestBytesMax }),
+    reader: deps.manifests,
     planned: new PlannedFiles(),
     logMoveWaitMsMax,
     barrier: new SharedBarrier(ask),

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, jest } from '@jest/globals';
+import { createManifestReader } from '@signaldb/iceberg';
 import { querierConfig } from '../config.ts';
 import { createCaches } from '../files/caches.ts';
 import { FileAccess } from '../files/file-access.ts';
@@ -29,7 +30,7 @@ it('takes a file as unused only from the end of its query on, however long that 
       store: world.store,
       access: new FileAccess({ origins, localFiles, caches: createCaches({ part: () => 1 }) }),
       peers: world.cluster,
-      manifestBytesMax: 0,
+      manifests: createManifestReader({ store: world.store, cacheBytesMax: 0 }),
       onFilesGone: (isGone) => gone.push(isGone),
     });
     const open = (table: string) => reader.open({ tenant: 'default', tables: [table], times: {} }, new Outcome());

@@ -76,6 +76,8 @@ export class TestWorld {
   hasSummaries = false;
   /** The greatest number of rows in a row group of the signals' files. */
   rowGroupRowsMax = 131_072;
+  /** As the writer's setting. It applies to later writes. */
+  attributeColumnsMax = 1000;
   /** If set, the manifests claim that each new file has this many rows. */
   claimedRows: number | undefined;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
@@ -170,7 +172,7 @@ export class TestWorld {
    */
   #conformed(tenant: string, table: string, batch: RecordBatch): RecordBatch {
     const known = this.#schemas.get(`${tenant} ${table}`) ?? signalTableOf(table)!.baseSchema;
-    const { schema, folded } = planColumns(known, batch.schema, { attributeColumnsMax: 1000 });
+    const { schema, folded } = planColumns(known, batch.schema, this);
     this.#schemas.set(`${tenant} ${table}`, schema);
     const kept = new Set(batch.schema.names.filter((name) => !folded.includes(String(name))));
     return conformBatch(batch, new Schema(schema.fields.filter(({ name }) => kept.has(name))));

@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { localFolders } from '@signaldb/object-store';
 import type { Logger, MemoryBudget, MemoryPart, Metrics } from '@signaldb/runtime';
-import { writePriority } from '@signaldb/runtime/async';
 import { reportCaches } from '@signaldb/runtime/cache';
 import type { QuerierConfig } from '../config.ts';
 import type { Engines } from '../create-answers.ts';
@@ -55,7 +54,6 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
   const parts = sharesOf(memory, Math.max(1, size));
   const pool: ThreadPool = new ThreadPool({
     size,
-    isCoreReserved: () => config.engineThreadsMax === undefined && writePriority.isHeavy,
     idleMsMax: config.engineThreadIdleMs,
     options: { config, parts, storeDir: localFolders(deps.origins.store)[0] },
     procedures: mainProcedures(deps),

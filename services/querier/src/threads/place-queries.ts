@@ -5,9 +5,11 @@
 import { addAbortListener } from 'node:events';
 import { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
+import { taskOf } from '@signaldb/runtime/scheduler';
 import { type Answer, splitOf } from '@signaldb/split';
 import type { RecordBatch } from 'apache-arrow';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from '../query/answers.ts';
+import { panelKeyOf } from '../query/ticket-keys.ts';
 import type { DivisionRequest } from '../tables/divide-times.ts';
 import { RestartError, restarting } from '../tables/restarts.ts';
 import { BusyClock, type ThreadTimes } from './busy-clock.ts';
@@ -50,7 +52,7 @@ interface Plan {
 
 export class QueryPlacement {
   readonly #options: PlacementOptions;
-  /** The first thread of queries that have moved, by `keyOf`. A refresh goes there at once, and finds its partial results. */
+  /** The first thread of queries that have moved, by `panelKeyOf`. A refresh goes there at once, and finds its partial results. */
   readonly #moved = new Cache<number>({ bytesMax: 1 << 20, ageMsMax: 1_800_000 });
   /** The kinds of tickets that have run in threads. */
   readonly #kindsInThreads = new Set<string>();
@@ -64,7 +66,7 @@ export class QueryPlacement {
     const { answers, pool, afterMs, onQueryEnd } = this.#options;
     // A look-up by id reads few rows, most often those in the writer's memory, which a thread would have to copy.
     if (pool.size === 0 || ticket.kind === 'trace') return answerTicket(answers, ticket, run);
-    const known = this.#moved.size === 0 ? undefined : this.#moved.get(keyOf(ticket));
+    const known = this.#moved.size === 0 ? undefined : this.#moved.get(panelKeyOf(ticket));
     const thread = known === undefined ? undefined : Math.min(known, pool.size - 1);
     const hasMoved = afterMs === 0 || (thread !== undefined && pool.isReady(thread));
     let planning: Promise<Plan> | undefined;
@@ -72,7 +74,7 @@ export class QueryPlacement {
     return restarting(['moved'], async (reason) => {
       if (!hasMoved && reason === undefined) return this.#onMain(ticket, run, plan).finally(onQueryEnd);
       this.#kindsInThreads.add(ticket.kind);
-      const { batches, outcome } = await (await plan()).run(run.signal);
+      const { batches, outcome } = await taskOf(run.signal).runElsewhere(async () => (await plan()).run(run.signal));
       run.outcome.replace(outcome);
       return batches;
     });
@@ -84,9 +86,10 @@ export class QueryPlacement {
     run.signal.throwIfAborted();
     const cancel = new AbortController();
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
+    const task = taskOf(run.signal).follow(cancel.signal);
     this.#queriesOnMain++;
     using _counted = { [Symbol.dispose]: () => void this.#queriesOnMain-- };
-    const clock = new BusyClock(times, () => Math.min(this.#queriesOnMain, sharersMax));
+    const clock = new BusyClock(times, () => (task.isHeld ? Infinity : Math.min(this.#queriesOnMain, sharersMax)));
     let mayMove = true;
     const stayOnMainThread = (): void => {
       mayMove = false;
@@ -111,7 +114,7 @@ export class QueryPlacement {
     const batches = (await untilWorthMoving()) ?? (await Promise.race([work, start()]));
     if (batches) return batches;
     cancel.abort();
-    const key = keyOf(ticket);
+    const key = panelKeyOf(ticket);
     this.#moved.set(key, threads[0]!, 100 + key.length);
     throw new RestartError('moved');
   }
@@ -144,11 +147,4 @@ export class QueryPlacement {
     const borders = await divide({ ...split.rows, tenant: ticket.tenant, partsOf });
     return { split, subqueries: split.subqueries(borders) as readonly AnsweredTicket[] };
   }
-}
-
-/** Returns a key that is equal for all refreshes of a panel. It includes the range only as its length, as a power of two. */
-function keyOf(ticket: AnsweredTicket): string {
-  const { start, end, startMs, endMs, q, match, tag, label } = ticket as Record<string, unknown>;
-  const length = Math.round(Math.log2(Number(end ?? endMs) - Number(start ?? startMs)));
-  return `${ticket.kind} ${ticket.tenant} ${length} ${tag ?? label} ${q ?? match}`;
 }

@@ -6,12 +6,14 @@ import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
 import { Cache, cacheUsage } from '@signaldb/runtime/cache';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
+import { Task } from '@signaldb/runtime/scheduler';
 import { Channel, lowerThreadPriority } from '@signaldb/runtime/threads';
 import { createAnswers } from '../create-answers.ts';
 import { createCaches, forgetFiles } from '../files/caches.ts';
 import { SideFiles } from '../files/side-files.ts';
 import { answerTicket } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
+import { taskPathOf } from '../query/ticket-keys.ts';
 import { isGoneOf } from '../tables/listed-files.ts';
 import { queryErrors } from './errors.ts';
 import { encodeBatch, encodeFile, type MainProcedures, type ThreadOptions, type ThreadProcedures } from './messages.ts';
@@ -29,6 +31,7 @@ let collectGarbage: (() => void) | undefined;
 
 const procedures: ThreadProcedures = {
   async answer(ticket, signal) {
+    new Task(taskPathOf(ticket)).follow(signal);
     const outcome = new Outcome();
     const answered = await answerTicket(engines.answers, ticket, { outcome, signal });
     return { buffers: answered.map(encodeBatch), outcome: outcome.summary };

@@ -13,8 +13,6 @@ import { QueryThread, type QueryThreadOptions, ThreadEndedError } from './query-
 export interface ThreadPoolOptions extends Pick<QueryThreadOptions, 'options' | 'procedures' | 'onUsage' | 'onEnd'> {
   /** The greatest number of threads. */
   readonly size: number;
-  /** While this is true, new queries use one thread less. */
-  readonly isCoreReserved?: () => boolean;
   /** How long a thread is kept after its last query. */
   readonly idleMsMax: number;
   readonly stopMsMax?: number;
@@ -43,10 +41,8 @@ export class ThreadPool {
     this.#options = options;
   }
 
-  /** The number of threads that new queries may use. */
   get size(): number {
-    const { size, isCoreReserved } = this.#options;
-    return size > 1 && isCoreReserved?.() ? size - 1 : size;
+    return this.#options.size;
   }
 
   get count(): number {

@@ -58,7 +58,8 @@ async function findSegments(
   if (!nodes.every((node) => node.node === 'metrics') || !nodes.every((node) => fitsCalls(node))) return undefined;
   // A trace may cross tenants, and the roll-up has no exemplars.
   const isWanted = query.isWithoutScan || (exemplarsMax === 0 && nodes.some(readsParents));
-  if (!isWanted || others.length > 0 || query.lookbackNs || steps.stepNs < hourNs) return undefined;
+  if (!isWanted || others.length > 0 || query.lookbackNs || query.countsAtEnd || steps.stepNs < hourNs)
+    return undefined;
   if (context.config.traceLookAroundMs !== callsKind.reachMs) return undefined;
   return scanTables(
     context,

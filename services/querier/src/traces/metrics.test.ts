@@ -41,6 +41,11 @@ it('measures the spans of several tenants together, and relates them across tena
   expect(await samplesOf('{} | count_over_time()', 'nobody')).toEqual([]);
 });
 
+it('counts spans at their end if the query says so', async () => {
+  const q = '{} | count_over_time() with(time="end")';
+  expect([await samplesOf(q, 'one'), await samplesOf(q, 'two')]).toEqual([[2], [0]]);
+});
+
 it.each(['{} >> { duration > 3s }', '{ duration < 2s } && { duration > 3s }', '{} | count() > 2'])(
   'finds a trace that crosses tenants by %s',
   async (q) => {

@@ -1,7 +1,7 @@
 import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protocol';
 import { overlaps, widen } from '@signaldb/query-kit/time';
 import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
-import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
+import { countedDurationNsMax, type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { scopesOf, tenantsOf } from '../row-groups/scan-tables.ts';
@@ -31,7 +31,8 @@ export async function queryMetrics(
   const { start: startNs, end: endNs, step: stepNs } = ticket;
   const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
   // The first and the last step reach beyond the range.
-  const times = widen({ min: startNs - (query.lookbackNs ?? 0n), max: endNs }, 2n * (stepNs ?? 0n));
+  const earlierNs = (query.lookbackNs ?? 0n) + (query.countsAtEnd ? countedDurationNsMax : 0n);
+  const times = widen({ min: startNs - earlierNs, max: endNs }, 2n * (stepNs ?? 0n));
   const options = { times, columns: columnsOfMetrics(query), isMetrics: true, rolledUp: hoursOfMetrics(query, range) };
   const names = tenantsOf(ticket);
   const cache = { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) };

@@ -4,6 +4,7 @@ import { hourMs } from '@signaldb/side-files/day-index';
 import { openSummary, type Summary } from '@signaldb/side-files/summary';
 import { isSummarized, type RollUpInfo, type SpanRollUp, spanRollUpKind } from '@signaldb/trace-engine';
 import { type MetricsQuery, type MetricsRange, timeSteps } from '@signaldb/traceql';
+import { fileId } from '../files/table-file.ts';
 import { findRollUps, type MatchingSegment, type RollUpOptions } from '../index/roll-ups.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import { filesIn, type LazyFiles } from '../tables/lazy-files.ts';
@@ -50,11 +51,7 @@ export async function openRollUps(
     if (summary) summaries.set(segment, summary);
     return summary !== undefined;
   }
-  const { segments, rest } = await findRollUps(context.sideFiles, table, spanRollUpKind, {
-    ...wanted,
-    accepts,
-    isAdditive: true,
-  });
+  const { segments, rest } = await findRollUps(context.sideFiles, table, spanRollUpKind, { ...wanted, accepts });
   const { policy } = tables;
   const rollUps = segments.map((segment): SpanRollUp => {
     const { uri, bytes, baseHour } = segment;
@@ -62,11 +59,13 @@ export async function openRollUps(
     const hours = segment.hours.map((hour) => hour - baseHour);
     const times = { min: BigInt(segment.hours[0]!) * hourNs, max: BigInt(segment.hours.at(-1)! + 1) * hourNs - 1n };
     const rows = hours.reduce((sum, hour) => sum + summary.blocks[0]!.info.rows[hour]!, 0);
+    const added = new Set(segment.added.map(({ source }) => fileId(source)));
     const files = async () =>
       (await filesIn(table, intersection(times, listed)))
         .filter(
           ({ source, times: { min = 0n } }) => source.kind === 'object' && segment.hours.includes(Number(min / hourNs)),
         )
+        .filter(({ source }) => !added.has(fileId(source)))
         .map((file) => context.spans.unopened(tables, file));
     return { key: `${uri} ${segment.hours} ${policy?.key ?? ''}`, times, rows, bytes, baseHour, hours, summary, files };
   });

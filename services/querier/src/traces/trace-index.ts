@@ -3,6 +3,7 @@
 
 import { allTime, hull, nsPerMs, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import {
+  fileIdsOf,
   findInSegment,
   type IndexedFile,
   type IndexRoot,
@@ -108,9 +109,10 @@ export class TraceIndex {
     if (near.length === 0) return files;
     const indexed = await Promise.all(near.map((segment) => this.#filesOf(segment)));
     const found = new Set(near.flatMap((segment) => hits.get(segment)!.map(({ id }) => id)));
+    const idOf = fileIdsOf(await this.#root(), this.#table.metadata!.location);
     return files.filter(({ source }) => {
       if (source.kind !== 'object') return true;
-      const id = indexIdOf(source.uri, source.stamp);
+      const id = idOf(source.uri, source.stamp);
       return found.has(id) || !indexed.some((segment) => segment?.ids.has(id));
     });
   }

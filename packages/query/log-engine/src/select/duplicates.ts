@@ -291,6 +291,8 @@ async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run:
   /** `row` is undefined in other groups. */
   const firsts = new Map<string, { readonly order: LineOrder; readonly row: number | undefined }>();
   const duplicates: number[] = [];
+  /** A stream's labels are longer than most lines. */
+  const streamDigests = new Map<object, string>();
   for (const part of all) {
     const { slice, first, rows } = part;
     const [lines, labelsOf, orderOf] = await Promise.all([
@@ -303,7 +305,8 @@ async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run:
         const line = { order: orderOf(rows[i]!), row: part.group === group ? first + rows[i]! : undefined };
         const { stream, metadata } = labelsOf(rows[i]!);
         const sent = [...metadata].filter(([name]) => name !== 'observed_timestamp');
-        const header = JSON.stringify([line.order[0], line.order[1], [...stream], sent]);
+        if (!streamDigests.has(stream)) streamDigests.set(stream, digestOf(JSON.stringify([...stream])));
+        const header = JSON.stringify([line.order[0], line.order[1], streamDigests.get(stream), sent]);
         const identity = digestOf(header + textOf(lines.values, lines.codes[rows[i]!]!));
         const known = firsts.get(identity);
         const [earlier, later] = known && compareOrders(known.order, line.order) < 0 ? [known, line] : [line, known];

@@ -1,5 +1,5 @@
 import type { RowGroup } from '@signaldb/columns';
-import { TimeSlice } from '@signaldb/query-kit';
+import { type Task, taskOf } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { type BoundedRange, intersection, isWithin, overlaps } from '@signaldb/query-kit/time';
 import { type LogGroup, type RunOptions, Stats, type WindowRequest } from './log-group.ts';
@@ -18,7 +18,7 @@ export class Run {
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #windows: RunOptions['windows'];
-  readonly #slice: TimeSlice;
+  readonly #slice: Task;
   /** Reads ahead may outlast their window, so its groups keep their numbers. */
   readonly #numbers = new WeakMap<LogGroup, number>();
   /** The bounds of each group's times, rounded. */
@@ -33,7 +33,7 @@ export class Run {
     this.signal = signal;
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
-    this.#slice = new TimeSlice(signal);
+    this.#slice = taskOf(signal);
   }
 
   /** Yields the times of each window, and makes its groups the current ones. Only one such loop may run at a time. */

@@ -1,8 +1,10 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { parseLogQuery } from '@signaldb/logql';
 import { bytesReader } from '@signaldb/parquet';
 import { hourMs, type RollUpBuilder, type RollUpFile } from '@signaldb/side-files/day-index';
+import { type Plan, planOf } from '../select/plan.ts';
 
 /** A segment of the day index, in memory. */
 export interface TestSegment {
@@ -37,4 +39,10 @@ export async function buildDay(builder: RollUpBuilder, all: readonly RollUpFile[
     segments.push({ ...input, bytes: await written((path) => builder.build({ ...input, path })) });
   }
   return mergeSegments(builder, segments);
+}
+
+/** The plan with which a query searches segments. */
+export function planOfQuery(text: string): Plan {
+  const { matchers, stages } = parseLogQuery(text);
+  return planOf(matchers, stages);
 }

@@ -12,8 +12,11 @@ export const errorNames = ['__error__', '__error_details__', '__preserve_error__
 /** Ids, times and codes contain short strings by chance. */
 const unsearched = new Set(['trace_id', 'span_id', 'observed_timestamp', 'severity_number', 'flags', ...errorNames]);
 
+/** An SDK adds these to all lines of a process, so `node` or `python` would find them all. */
+const ofRuntime = /^(telemetry_(sdk|distro|auto)|process_(runtime|executable|command))(_|$)/;
+
 /** Whether `label("…")` without a name tests this label. */
-export const isSearchedLabel = (name: string): boolean => !unsearched.has(name);
+export const isSearchedLabel = (name: string): boolean => !unsearched.has(name) && !ofRuntime.test(name);
 
 /** The labels that a filter reads. */
 export function namesInFilter(filter: LabelFilter): string[] {

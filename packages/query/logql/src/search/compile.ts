@@ -141,7 +141,15 @@ function fieldTerm(field: Field, isNegated: boolean, given?: ValueTest): SearchT
   };
 }
 
+/** `body:word` finds a word in the line's text, and not in its labels. It also finds a field of that name. */
+function bodyFilter(field: Field, isNegated: boolean): SearchFilter {
+  const inText = { ...wordTerm({ type: 'term', text: field.value, isPhrase: false }, isNegated), labelTests: [] };
+  return { type: isNegated ? 'and' : 'or', parts: [inText, fieldTerm(field, isNegated)] };
+}
+
 function fieldFilter(field: Field, isNegated: boolean): SearchFilter {
+  if (field.name === 'body' && field.operator === ':' && !field.isQuoted && /[^*]/.test(field.value))
+    return bodyFilter(field, isNegated);
   const aliased = { ...field, name: (!field.isQuoted && aliases.get(field.name)) || field.name };
   if (aliased.name !== 'detected_level') return fieldTerm(aliased, isNegated);
   const isExact = field.operator === '==' && aliased.name === field.name;

@@ -98,6 +98,9 @@ it('merges several pages, fetches only those of the selected series, and reports
   };
   const expected = Array.from({ length: 10 }, (_, pod) => hours.map(() => Math.sqrt(5990 + pod + hour)));
   expect(await valuesOf('g', file)).toEqual(expected);
+  // Each row is also read alone: at the start of a page, within one, and at its end.
+  for (const [pod, values] of expected.entries())
+    expect(await valuesOf(`g{instance="p${pod}"}`, file)).toEqual([values]);
   const bytes = await file.read(0, file.size);
   const damaged = bytesReader(bytes.with(2000, ~bytes[2000]!));
   expect(await valuesOf('g{instance=~"p5|p9"}', damaged)).toEqual([expected[5], expected[9]]);

@@ -1,8 +1,8 @@
 // What the rows of one metric have in common, and which series each of them belongs to.
 import { type Column, type Columns, pathOf } from '@signaldb/columns';
 import { remoteWriteKeys, remoteWriteScopes } from '@signaldb/tables';
+import { metricNameOf, unitWords } from '@signaldb/tables/otlp-names';
 import { entriesAt, entryPaths, integerAt, numberAt, numbersAt, textAt } from './cells.ts';
-import { metricNameOf, unitWords } from './otlp-names.ts';
 
 /**
  * How rows become samples. `classic` and `summary` give several series of floats, `exponential` and `custom` one of native

@@ -2,7 +2,7 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet/scan';
-import type { TimeSlice } from '@signaldb/query-kit';
+import type { Task } from '@signaldb/query-kit';
 import { readAhead } from '@signaldb/query-kit';
 import type { Cache } from '@signaldb/runtime/cache';
 import { type Metric, namingPaths } from '../rows/metric.ts';
@@ -100,7 +100,7 @@ export interface MetricStore extends LabelRules {
   readonly samplesMax: number;
   /** Called when a walk over cells has passed the middle of its times. */
   readonly onHalfWalked?: (() => void) | undefined;
-  readonly slice: TimeSlice;
+  readonly slice: Task;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -1,8 +1,8 @@
 // The values that a label can have in a row group without an index, from the few columns that give this label.
 import type { RowGroup } from '@signaldb/columns';
 import { textOfValue } from '@signaldb/query-kit/label-values';
+import { labelNameOf } from '@signaldb/tables/otlp-names';
 import { boundLabels } from '../rows/metric.ts';
-import { labelNameOf } from '../rows/otlp-names.ts';
 import { distinctRows } from './distinct-rows.ts';
 import { isAttributePath, keyOf, scopeLabel } from './label-sets.ts';
 

@@ -1,8 +1,8 @@
 // Converts the attributes of rows to sets of labels.
 import type { Codes, Column, Columns } from '@signaldb/columns';
 import { textOfList, textOfValue } from '@signaldb/query-kit/label-values';
+import { labelNameOf } from '@signaldb/tables/otlp-names';
 import { entriesAt, entryPaths, textAt } from '../rows/cells.ts';
-import { labelNameOf } from '../rows/otlp-names.ts';
 import { type IndexData, narrow } from './group-index.ts';
 
 type Scope = 'metric' | 'resource';

@@ -4,7 +4,7 @@ import { openRowGroups, RemainingRows, rowGroupOfBatch } from '@signaldb/columns
 import { createSignalAppender, type SealedBatch } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { instantQuery, type Labels } from '@signaldb/promql';
-import { TimeSlice } from '@signaldb/query-kit';
+import { taskOf } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
 import { type MetricStore, type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { buildSeriesIndex, readSeriesDirectory, type SeriesIndexFile } from '../series-index/index-file.ts';
@@ -75,7 +75,7 @@ export const storeOf = (groups: readonly PointGroup[], options: Partial<MetricSt
     });
   },
   samplesMax: 1_000_000,
-  slice: new TimeSlice(undefined),
+  slice: taskOf(undefined),
   ...options,
 });
 

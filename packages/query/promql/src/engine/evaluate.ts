@@ -1,5 +1,4 @@
 // Evaluates a syntax tree from its leaves up. Each node is visited once, and computes all steps.
-import { QueryError } from '@signaldb/query-kit/errors';
 import { deltaSpreadMsMax, ofDeltas } from '../functions/deltas.ts';
 import { instantFunctions } from '../functions/instant.ts';
 import { absent, checkLabelName } from '../functions/label-functions.ts';
@@ -24,13 +23,14 @@ import { annotations } from '../vector/annotations.ts';
 import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
 import { workOf, workPerHistogram, workPerPause } from '../vector/budget.ts';
 import { canFold, Fold } from '../vector/fold.ts';
-import type { Frame, Grid } from '../vector/frame.ts';
+import type { Frame } from '../vector/frame.ts';
 import { groupLabels, metricName } from '../vector/labels.ts';
 import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
 import { dropNames } from '../vector/relabel.ts';
 import { limitRatio } from '../vector/sampling.ts';
 import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import { evaluateInfo } from './info.ts';
+import { type EvaluateSteps, exceeds, foldedParts, joinedParts } from './parts.ts';
 import {
   endSeries,
   type HistogramUse,
@@ -40,8 +40,10 @@ import {
   type SeriesUse,
   selectInstant,
   shiftedGrid,
+  streamsSeries,
   windowsOf,
   withoutStale,
+  withTimes,
 } from './select.ts';
 import { usedSamplesOf, type WindowUse } from './used-samples.ts';
 import { longWindowMsMin, type WalkedCall, walkWindows } from './walk-windows.ts';
@@ -155,7 +157,7 @@ async function evaluateFolded(scope: Scope, operand: InstantSelector | Call, cre
       ? evaluateCall(scope, operand, fold)
       : selectInstant(scope, operand, 'values', fold));
   } catch (error) {
-    const hasTooManySeries = error instanceof QueryError && error.limit === 'seriesMax' && fold.size === 0;
+    const hasTooManySeries = exceeds(error, 'seriesMax') && fold.size === 0;
     const retried = hasTooManySeries && (await evaluateByWalk(scope, operand, { createFold, hasTooManySeries }));
     if (retried) return retried;
     throw error;
@@ -212,7 +214,53 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
   }
   if (!isRangeFunction(name))
     return instantFunctions[name]({ frame, node, vector, scalars, strings, edgesMs: scope.session.edgesMs });
-  return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars, fold);
+  const range = args.find((arg) => arg.type === 'matrix')!;
+  const whole = (): Promise<Vector> => evaluateRangeCall(scope, frame, name, range, scalars, fold);
+  return range.kind === 'subquery' ? evaluateSubqueryCall(scope, name, range, whole) : whole();
+}
+
+/** If a subquery's samples don't fit, a function that can take them in runs gets them part by part. */
+async function evaluateSubqueryCall(
+  scope: Scope,
+  name: RangeFunctionName,
+  node: Subquery,
+  whole: () => Promise<Vector>,
+): Promise<Vector> {
+  const { session } = scope;
+  const mark = session.mark();
+  try {
+    return await whole();
+  } catch (error) {
+    const runFunction = runFunctions[name];
+    if (!runFunction || !exceeds(error, 'samplesMax') || !session.mayDivide()) throw error;
+    session.resetTo(mark, { hasFailed: true });
+    const frame = session.frame(scope.grid, node.start);
+    // With `@`, all steps have the same window.
+    const own = node.at === undefined ? scope : { ...scope, grid: { ...scope.grid, steps: 1 } };
+    const call = { frame: session.frame(own.grid, node.start), runFunction, ends: shiftedGrid(own, node) };
+    const operand: EvaluateSteps = (part) => evaluateVector(part, node.operand);
+    const folded = await foldedParts(scopeWithin(own, node), operand, { ...call, rangeMs: node.rangeMs });
+    if (!folded) throw error;
+    const repeated = ({ labels, values }: Series): Series =>
+      frame.seriesOf(labels, new Float64Array(frame.steps).fill(values[0]!));
+    const vector = own === scope ? folded : folded.map(repeated);
+    const checkedNames = new Set(['']);
+    for (const series of name === 'rate' || name === 'increase' ? vector : [])
+      checkCounterName(frame, series, checkedNames);
+    return keepsName(name) ? vector : dropNames(frame, vector);
+  }
+}
+
+/** The steps of a subquery are multiples of their length, so they don't depend on the time of the query. */
+function scopeWithin(scope: Scope, node: Subquery): Scope {
+  const { session } = scope;
+  const ends = shiftedGrid(scope, node);
+  const stepMs = node.stepMs ?? session.options.subqueryStepMs ?? subqueryStepMsDefault;
+  const startMs = (Math.floor((ends.startMs - node.rangeMs) / stepMs) + 1) * stepMs;
+  const steps = Math.max(0, Math.floor((lastTimeMs(ends) - startMs) / stepMs) + 1);
+  // Some operators allocate arrays for all steps, even for an empty vector.
+  session.budget.reserve(steps);
+  return { session, grid: { startMs, stepMs, steps }, histogramUse: 'buckets' };
 }
 
 /** Undefined unless the node is a selector with `anchored` or `smoothed`. */
@@ -244,7 +292,7 @@ async function evaluateRangeCall(
   const aheadMs = modified ? 0 : Math.max(0, deltaSpreadMsMax - range.rangeMs);
   const hasConstantCost = !modified && constantTimeFunctions.has(name);
   const usedSamples = usedSamplesOf(windows, ranges ? undefined : windowUses[name]);
-  const isStreamed = fold !== undefined && range.rangeMs >= longWindowMsMin;
+  const isStreamed = fold !== undefined && (range.rangeMs >= longWindowMsMin || streamsSeries(scope, windows.ends));
   for await (const batch of evaluateRange(scope, range, { usedLabels: fold?.usedLabels, usedSamples, isStreamed })) {
     const groups = fold?.size ?? 0;
     for (const input of batch) {
@@ -283,20 +331,14 @@ export async function* evaluateRange(
   node: RangeSelector | Subquery,
   use?: SeriesUse,
 ): AsyncGenerator<SampledSeries[]> {
-  const { session } = scope;
-  const ends = shiftedGrid(scope, node);
   if (node.kind === 'range') {
     for await (const batch of readSeries(scope, node, use)) yield batch.map(withoutStale);
     return;
   }
-  // The steps of a subquery are multiples of their length, so they don't depend on the time of the query.
-  const stepMs = node.stepMs ?? session.options.subqueryStepMs ?? subqueryStepMsDefault;
-  const startMs = (Math.floor((ends.startMs - node.rangeMs) / stepMs) + 1) * stepMs;
-  const grid = { startMs, stepMs, steps: Math.floor((lastTimeMs(ends) - startMs) / stepMs) + 1 };
-  if (grid.steps <= 0) return;
-  // Some operators allocate arrays for all steps, even for an empty vector.
-  session.budget.reserve(grid.steps);
-  const vector = await evaluateVector({ session, grid, histogramUse: 'buckets' }, node.operand);
+  const inner = scopeWithin(scope, node);
+  const { grid } = inner;
+  if (grid.steps === 0) return;
+  const vector = await joinedParts(inner, (part) => evaluateVector(part, node.operand));
   let batch: SampledSeries[] = [];
   for (const series of withTimes(vector, grid)) {
     if (batch.push(series.histograms ? withUnknownResets(series) : series) * grid.steps < subqueryBatchSamples)
@@ -315,18 +357,4 @@ function withUnknownResets(series: SampledSeries): SampledSeries {
       : histogram,
   );
   return { ...series, histograms };
-}
-
-/** Replaces the steps of series by their times. Neighbours with the same steps share them. */
-export function* withTimes(vector: Vector, { startMs, stepMs }: Grid): Generator<SampledSeries> {
-  let timesMs = new Float64Array(0);
-  let lastSteps: Int32Array | undefined;
-  for (const { labels, steps, values, histograms } of vector) {
-    if (steps !== lastSteps) {
-      lastSteps = steps;
-      timesMs = new Float64Array(steps.length);
-      for (let i = 0; i < steps.length; i++) timesMs[i] = startMs + steps[i]! * stepMs;
-    }
-    yield { labels, timesMs, values, histograms };
-  }
 }

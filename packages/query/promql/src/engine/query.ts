@@ -6,8 +6,9 @@ import type { Expression, InstantSelector, RangeSelector, Subquery } from '../pa
 import { parseQuery } from '../parse/parse.ts';
 import { compareLabels } from '../vector/labels.ts';
 import { sizeOf } from '../vector/series.ts';
-import { evaluateRange, evaluateScalar, evaluateVector, modifiedRanges, withTimes } from './evaluate.ts';
-import { readSeries, type Scope, windowsOf } from './select.ts';
+import { evaluateRange, evaluateScalar, evaluateVector, modifiedRanges } from './evaluate.ts';
+import { type EvaluateSteps, joinedParts } from './parts.ts';
+import { readSeries, type Scope, windowsOf, withTimes } from './select.ts';
 import { type QueryOptions, Session } from './session.ts';
 
 /** The times of a range query, in whole milliseconds. The steps begin at `startMs`, and none is after `endMs`. */
@@ -45,8 +46,11 @@ const matrixOf = (series: SampledSeries[]): QueryValue => ({
 
 async function seriesOf(scope: Scope, expression: Expression): Promise<SampledSeries[]> {
   const { session, grid } = scope;
-  if (expression.type === 'vector') return [...withTimes(await evaluateVector(scope, expression), grid)];
-  return [...withTimes([session.frame(grid, 0).seriesOf([], await evaluateScalar(scope, expression))], grid)];
+  const evaluate: EvaluateSteps = async (part) =>
+    expression.type === 'vector'
+      ? evaluateVector(part, expression)
+      : [session.frame(part.grid, 0).seriesOf([], await evaluateScalar(part, expression))];
+  return [...withTimes(await joinedParts(scope, evaluate, session.options.isLarge), grid)];
 }
 
 async function samplesInRange(scope: Scope, node: RangeSelector | Subquery): Promise<SampledSeries[]> {

@@ -55,6 +55,16 @@ export function shiftedGrid({ session, grid }: Scope, { at, offsetMs = 0 }: Time
 /** The time of the last step. */
 export const lastTimeMs = ({ startMs, stepMs, steps }: Grid): number => startMs + (steps - 1) * stepMs;
 
+/** Shorter ranges have too little churn to be divided for their series. */
+const dividedMsMin = 3_600_000;
+
+/** Whether steps with too many series are tried again in parts. */
+export const isDivisible = ({ stepMs, steps }: Grid): boolean => (steps - 1) * stepMs >= dividedMsMin;
+
+/** Whether an aggregation may read more series than the limit. With churn, dividing the steps is cheaper. */
+export const streamsSeries = ({ session: { options } }: Scope, ends: Grid): boolean =>
+  options.streamsAggregations === true && !(options.dividesSteps && isDivisible(ends));
+
 /** Removes the buckets, which makes arithmetic cheap. Counter resets are detected first, and kept as hints. */
 function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSeries {
   if (!series.histograms || series.deltaStartsMs || series.baselines) return series;
@@ -112,7 +122,8 @@ export async function* readSeries(
   const firstHint = node.kind === 'range' ? 'not_reset' : 'unknown';
   for await (const batch of source.select(selectionOf(scope, node, use))) {
     signal?.throwIfAborted();
-    if (!use?.isStreamed) session.countSeries(batch.length);
+    if (use?.isStreamed) session.streamedSeries += batch.length;
+    else session.countSeries(batch.length);
     const size = sizeOf(batch);
     session.budget.reserve(size);
     yield histogramUse === 'totals' ? batch.map((series) => withTotalsOnly(series, firstHint)) : batch;
@@ -163,7 +174,9 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
   const windows = isSmoothed ? windowsOf(scope, node) : new Windows(ends, lookbackOf(scope));
   const vector: Vector = [];
   const usedSamples = usedSamplesOf(windows, isSmoothed ? undefined : 'last');
-  for await (const batch of readSeries(scope, node, { usedLabels: fold?.usedLabels, usedSamples })) {
+  const isStreamed = fold !== undefined && streamsSeries(scope, ends);
+  for await (const batch of readSeries(scope, node, { usedLabels: fold?.usedLabels, usedSamples, isStreamed })) {
+    const groups = fold?.size ?? 0;
     for (const input of batch) {
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
       if (isSmoothed) addSmoothed(frame, withoutStale(input), windows, ends);
@@ -171,6 +184,21 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
       const { steps } = endSeries(frame, input.labels, vector, fold);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }
+    if (isStreamed) session.countSeries(fold.size - groups);
   }
   return vector;
+}
+
+/** Replaces the steps of series by their times. Neighbours with the same steps share them. */
+export function* withTimes(vector: Vector, { startMs, stepMs }: Grid): Generator<SampledSeries> {
+  let timesMs = new Float64Array(0);
+  let lastSteps: Int32Array | undefined;
+  for (const { labels, steps, values, histograms } of vector) {
+    if (steps !== lastSteps) {
+      lastSteps = steps;
+      timesMs = new Float64Array(steps.length);
+      for (let i = 0; i < steps.length; i++) timesMs[i] = startMs + steps[i]! * stepMs;
+    }
+    yield { labels, timesMs, values, histograms };
+  }
 }

@@ -6,7 +6,7 @@ import { stepsMax } from '@signaldb/query-kit/time';
 import type { Expression } from '../parse/ast.ts';
 import { positionText } from '../parse/lexer.ts';
 import type { Annotation } from '../vector/annotations.ts';
-import { Budget } from '../vector/budget.ts';
+import { Budget, type BudgetMark } from '../vector/budget.ts';
 import { Frame, type Grid } from '../vector/frame.ts';
 import type { SeriesSource } from './source.ts';
 
@@ -26,6 +26,14 @@ export interface Usage {
   readonly series: number;
 }
 
+/** What a session had counted at some moment. */
+interface Mark {
+  readonly budget: BudgetMark;
+  readonly series: number;
+  /** With those that don't count towards the limit. */
+  readonly readSeries: number;
+}
+
 /** How a query is run. */
 export interface QueryOptions {
   readonly source: SeriesSource;
@@ -34,6 +42,12 @@ export interface QueryOptions {
   /** The query's syntax tree, if the caller has parsed it. */
   readonly expression?: Expression;
   readonly limits?: Partial<Limits>;
+  /** Whether `seriesMax` counts only the results of aggregations that take one series at a time. Default: only for long windows. */
+  readonly streamsAggregations?: boolean;
+  /** Whether steps that exceed a limit together, also those of a subquery, are evaluated in parts. */
+  readonly dividesSteps?: boolean;
+  /** Whether a range query has so many rows that its steps are divided from the start. Its windows must be short. */
+  readonly isLarge?: boolean;
   /** How far a selector looks back for a sample. The default is 5 minutes. */
   readonly lookbackMs?: number;
   /** The step of a subquery that has none. The default is 1 minute. */
@@ -49,6 +63,8 @@ export interface QueryOptions {
 const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax };
 /** The greatest number of warnings in a result, and of infos. */
 const annotationsMax = 10;
+/** Nested subqueries would multiply the attempts of a query that can't succeed. */
+const divisionsMax = 64;
 
 /** One running query. */
 export class Session {
@@ -60,6 +76,11 @@ export class Session {
   readonly #query: string;
   readonly #annotations = { warning: new Map<string, number>(), info: new Map<string, number>() };
   #series = 0;
+  /** The most series of an earlier part. */
+  #seriesPeak = 0;
+  #divisions = 0;
+  /** The number of series that were aggregated without counting towards the limit. */
+  streamedSeries = 0;
 
   constructor(query: string, edgesMs: Session['edgesMs'], options: QueryOptions) {
     this.options = options;
@@ -90,7 +111,26 @@ export class Session {
   }
 
   get usage(): Usage {
-    return { samples: this.budget.peakShare, series: this.#series / this.limits.seriesMax };
+    return {
+      samples: this.budget.peakShare,
+      series: Math.max(this.#series, this.#seriesPeak) / this.limits.seriesMax,
+    };
+  }
+
+  mark(): Mark {
+    return { budget: this.budget.mark(), series: this.#series, readSeries: this.#series + this.streamedSeries };
+  }
+
+  /** Forgets the samples and series since a mark. They stay in `usage`, unless their evaluation has failed. */
+  resetTo(mark: Mark, { hasFailed }: { readonly hasFailed: boolean }): void {
+    this.budget.resetTo(mark.budget, hasFailed);
+    if (!hasFailed) this.#seriesPeak = Math.max(this.#seriesPeak, this.#series);
+    this.#series = mark.series;
+  }
+
+  /** Counts a failed attempt, and returns whether smaller parts may be tried. */
+  mayDivide(): boolean {
+    return this.options.dividesSteps === true && ++this.#divisions <= divisionsMax;
   }
 
   get seriesAvailable(): number {

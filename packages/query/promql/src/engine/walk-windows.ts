@@ -1,6 +1,5 @@
 // Evaluates a selector with its function and aggregation by a walk through time, if the source offers one. If the open
 // windows exceed the query's memory, the series are divided into shares by their hashes, with a walk for each.
-import { QueryError } from '@signaldb/query-kit/errors';
 import { OpenWindows, TooManyWindows } from '../functions/open-windows.ts';
 import { type RunFunction, runFunctions } from '../functions/run-functions.ts';
 import type { InstantSelector, RangeSelector } from '../parse/ast.ts';
@@ -8,6 +7,7 @@ import { Fold } from '../vector/fold.ts';
 import type { Frame } from '../vector/frame.ts';
 import { type Labels, metricName } from '../vector/labels.ts';
 import type { Vector } from '../vector/series.ts';
+import { exceeds } from './parts.ts';
 import { lastTimeMs, type Scope, selectionOf, windowsOf } from './select.ts';
 
 /** Shorter selections are read at once. */
@@ -88,7 +88,7 @@ export async function walkWindows(scope: Scope, frame: Frame, call: WalkedCall):
     } catch (error) {
       if (error instanceof TooManyWindows) continue;
       // Without an aggregation, a walk's result takes twice the memory of a vector.
-      if (call.createFold || !(error instanceof QueryError && error.limit === 'samplesMax')) throw error;
+      if (call.createFold || !exceeds(error, 'samplesMax')) throw error;
     }
     break;
   }

@@ -77,13 +77,14 @@ const enclosed = (head: string, operands: readonly Layout[]): Layout => ({
     `${indent(level)}${head}(\n${operands.map((each) => written(each, level + 1)).join(',\n')}\n${indent(level)})`,
 });
 
-function layoutOf(query: string, node: Expression): Layout {
-  let layout = bareLayoutOf(query, node, (operand) => layoutOf(query, operand));
+function layoutOf(query: string, node: Expression, added: readonly Matcher[]): Layout {
+  let layout = bareLayoutOf(query, node, added);
   for (let left = node.parentheses ?? 0; left > 0; left--) layout = enclosed('', [layout]);
   return layout;
 }
 
-function bareLayoutOf(query: string, node: Expression, of: (operand: Expression) => Layout): Layout {
+function bareLayoutOf(query: string, node: Expression, added: readonly Matcher[]): Layout {
+  const of = (operand: Expression): Layout => layoutOf(query, operand, added);
   switch (node.kind) {
     case 'number': {
       const isDuration = /^[-+(\s]*\d+[ywdhms]/.test(query.slice(node.start, node.start + 40));
@@ -94,7 +95,7 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
     case 'selector':
     case 'range': {
       const [name, matchers] = splitName(query, node);
-      const selector = name + braces(matchers) || '{}';
+      const selector = name + braces([...matchers, ...added]) || '{}';
       const modifier = node.modifier ? ` ${node.modifier}` : '';
       if (node.kind === 'selector') return { line: selector + shift(node, modifier) };
       return { line: `${selector}[${node.formulas?.range ?? duration(node.rangeMs)}]${modifier}${shift(node)}` };
@@ -125,7 +126,14 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
  * Returns a query with the same meaning in a standard layout, without comments.
  * @throws QueryError
  */
-export const formatQuery = (query: string): string => written(layoutOf(query, parseUnevaluated(query)), 0);
+export const formatQuery = (query: string): string => written(layoutOf(query, parseUnevaluated(query), []), 0);
+
+/**
+ * Returns a query in which each selector also has these matchers.
+ * @throws QueryError
+ */
+export const withMatchers = (query: string, matchers: readonly Matcher[]): string =>
+  layoutOf(query, parseUnevaluated(query), matchers).line;
 
 /**
  * Returns the distinct selectors of a query, without ranges and modifiers.

@@ -27,6 +27,13 @@ function charsOf(labels: readonly string[]): number {
   return chars;
 }
 
+/** What a budget had counted at some moment. */
+export interface BudgetMark {
+  readonly used: number;
+  readonly peak: number;
+  readonly labelChars: number;
+}
+
 /** The memory of one query, and its share of the event loop. */
 export class Budget {
   /** The samples in memory, as `sizeOf` counts them. */
@@ -52,6 +59,18 @@ export class Budget {
     return Math.max(this.#peak / this.#samplesMax, this.#labelChars / this.#labelCharsMax);
   }
 
+  mark(): BudgetMark {
+    return { used: this.used, peak: this.#peak, labelChars: this.#labelChars };
+  }
+
+  /** Forgets what was computed since a mark. Its peak stays, unless it has failed. */
+  resetTo({ used, peak, labelChars }: BudgetMark, hasFailed: boolean): void {
+    this.#peak = hasFailed ? peak : this.peakShare * this.#samplesMax;
+    this.used = used;
+    this.#labelChars = labelChars;
+    this.builder.length = 0;
+  }
+
   /** @throws QueryError if the samples exceed the limit */
   reserve(samples: number): void {
     this.used += samples;
@@ -69,9 +88,15 @@ export class Budget {
    * @throws QueryError if they exceed the limit
    */
   reserveLabels<Strings extends readonly string[]>(before: readonly string[], after: Strings): Strings {
-    this.#labelChars += Math.max(0, charsOf(after) - charsOf(before));
+    this.reserveLabelChars(Math.max(0, charsOf(after) - charsOf(before)));
+    return after;
+  }
+
+  /** @throws QueryError if the computed labels exceed the limit */
+  reserveLabelChars(chars: number): void {
+    this.#labelChars += chars;
     const charsMax = this.#labelCharsMax;
-    if (this.#labelChars <= charsMax) return after;
+    if (this.#labelChars <= charsMax) return;
     throw new QueryError(
       'LIMIT',
       `the query's computed labels have more than ${charsMax} characters; select fewer series, or shorten the labels`,

@@ -23,3 +23,14 @@ it.each([
 ])('rejects %s', (selector, reason) => {
   expect(() => policyOf([selector])).toThrow(reason);
 });
+
+it.each([
+  ['{signaldb_team="blue"}', true],
+  ['{signaldb_team="red"}', false],
+  ['{signaldb_team="red", job="blue"}', false],
+  ['{job="blue"}', false],
+])('%s permits a series of the team blue: %s', (selector, expected) => {
+  expect(permitsLabels(policyOf([selector])!, new Map(Object.entries({ signaldb_team: 'blue', job: 'blue' })))).toBe(
+    expected,
+  );
+});

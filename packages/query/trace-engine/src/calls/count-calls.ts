@@ -1,6 +1,6 @@
 // Evaluates a count from the roll-up of calls, and scans the times that it lacks. Most pairs of groups recur every day,
 // so the query's condition and labels are evaluated once for each distinct pair.
-import { readAhead, TimeSlice } from '@signaldb/query-kit';
+import { readAhead, taskOf } from '@signaldb/query-kit';
 import type { Policy } from '@signaldb/query-kit/policy';
 import { earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import {
@@ -102,7 +102,7 @@ async function addSegments(
   const { segments, steps, policy, scan, signal } = options;
   const long = scan ? await hoursOfLongSpans(options) : [];
   const hasLongSpans = (hour: number) => long.some(({ first, last }) => first <= hour && hour <= last);
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const counted: number[] = [];
   let all = new CallPairs();
   let select = pairSelector(metrics, all, policy);

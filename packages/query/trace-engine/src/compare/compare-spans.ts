@@ -1,6 +1,6 @@
 // compare(): for each attribute, a count of its values by step, in the selection and in the baseline.
 import { fnv1a } from '@signaldb/hash';
-import { TimeSlice } from '@signaldb/query-kit';
+import { type Task, taskOf } from '@signaldb/query-kit';
 import {
   type Compare,
   type Field,
@@ -93,14 +93,14 @@ export class SpanComparer {
   readonly #inColumns = new Set<string>();
   /** If only some attributes are counted: their labels. */
   #only: ReadonlySet<string> | undefined;
-  readonly #timeSlice: TimeSlice;
+  readonly #timeSlice: Task;
   readonly #valueBytesMax: number;
 
   constructor(compare: Compare, { steps, valueBytesMax = valueBytesDefault, signal }: CompareOptions) {
     this.#compare = compare;
     this.#steps = steps;
     this.#valueBytesMax = valueBytesMax;
-    this.#timeSlice = new TimeSlice(signal);
+    this.#timeSlice = taskOf(signal);
     this.#fields = { spans: this.#inShare(spanFields), roots: this.#inShare(rootFields) };
   }
 

@@ -1,6 +1,6 @@
 // The first phase of a sampled compare(): how many spans of each cohort a row group has. This reads only the columns of
 // the conditions. If there are too many groups even for that, some are chosen by the files' summaries or sizes.
-import { and, count, type Mask, TimeSlice } from '@signaldb/query-kit';
+import { and, count, type Mask, type Task, taskOf } from '@signaldb/query-kit';
 import { type BoundedRange, intersection, isWithin, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { type Compare, type FieldExpression, isOfSpanAlone, planOf } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
@@ -52,7 +52,7 @@ export class CohortCounter {
   readonly #found: FieldExpression | undefined;
   readonly #selection: FieldExpression | undefined;
   readonly #signal: AbortSignal | undefined;
-  readonly #slice: TimeSlice;
+  readonly #slice: Task;
 
   constructor(compare: Compare, times: BoundedRange, signal: AbortSignal | undefined) {
     const { pipeline, selection, within } = compare;
@@ -62,7 +62,7 @@ export class CohortCounter {
     this.#found = isOfSpanAlone(found) ? found : undefined;
     this.#selection = isOfSpanAlone(selection) ? selection : undefined;
     this.#signal = signal;
-    this.#slice = new TimeSlice(signal);
+    this.#slice = taskOf(signal);
   }
 
   /** Counted row groups that stand for all spans of the files. */

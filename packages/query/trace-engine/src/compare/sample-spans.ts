@@ -1,7 +1,7 @@
 // compare() with the hint `sample`, by two-phase sampling. The cohorts are counted in all row groups, and the attributes
 // only in some rows of some groups. Each of these rows has the weight of the spans that it stands for.
 import type { RowRange } from '@signaldb/columns';
-import { and, andNot, type Mask, readAhead, rowsIn, TimeSlice } from '@signaldb/query-kit';
+import { and, andNot, type Mask, readAhead, rowsIn, taskOf } from '@signaldb/query-kit';
 import { nsPerSecond, overlaps } from '@signaldb/query-kit/time';
 import { Semaphore } from '@signaldb/runtime/async';
 import type { Compare, SparseSeries, TimeSteps } from '@signaldb/traceql';
@@ -237,7 +237,7 @@ class Sample {
 
   #rowsOf(spans: Spans, find: () => Mask): Promise<CohortRows> {
     const { cohorts, signal } = this.#plan;
-    return withPauses(new TimeSlice(signal), () => {
+    return withPauses(taskOf(signal), () => {
       const found = find();
       const selected = and(cohorts.selected(spans, this.#compare.selection), found);
       return { rows: [rowsIn(andNot(found, selected)), rowsIn(selected)], selected };

@@ -1,6 +1,6 @@
 // A condition is evaluated for a whole row group at once, which may take an expensive regular expression many seconds.
 // Such an evaluation is interrupted, and starts again after a pause. It then finds the results of its earlier matches.
-import type { TimeSlice } from '@signaldb/query-kit';
+import type { Task } from '@signaldb/query-kit';
 import { compilePattern, type Pattern } from '@signaldb/query-kit/patterns';
 import type { FieldExpression, Literal } from '@signaldb/traceql';
 
@@ -35,7 +35,7 @@ class Interruption extends Error {}
 let attempt: Attempt | undefined;
 
 /** Runs an evaluation with pauses in its regular expressions. It may be called repeatedly, so it must change nothing. */
-export async function withPauses<T>(slice: TimeSlice, evaluate: () => T): Promise<T> {
+export async function withPauses<T>(slice: Task, evaluate: () => T): Promise<T> {
   for (let results: Attempt['results']; ; results ??= new Map()) {
     attempt = { results };
     try {
@@ -45,7 +45,7 @@ export async function withPauses<T>(slice: TimeSlice, evaluate: () => T): Promis
     } finally {
       attempt = undefined;
     }
-    await slice.pause();
+    await slice.nextSlice();
   }
 }
 

@@ -22,7 +22,8 @@ import { totalsOfRuns } from '../summary/runs.ts';
 import { Accumulators } from './accumulators.ts';
 import { Exemplars, ranksByDuration } from './exemplars.ts';
 import { Groups } from './groups.ts';
-import { numbersAt, observe } from './observations.ts';
+import { numbersAt } from './numbers-at.ts';
+import { observe } from './observations.ts';
 import { scratchOf } from './scratch.ts';
 import type { SummarizedSpans } from './use-summaries.ts';
 
@@ -69,7 +70,7 @@ export class Aggregation {
     this.#buckets = metrics.function === 'histogram_over_time' ? new PairIndex() : undefined;
     this.#accumulators = new Accumulators(metrics, { steps: steps.count, accumulatorsMax });
     const prefers = metrics.function === 'min_over_time' ? 'least' : 'greatest';
-    this.#exemplars = new Exemplars({ steps, windows: exemplarsMax, prefers });
+    this.#exemplars = new Exemplars({ steps, windows: exemplarsMax, prefers, countsAtEnd: metrics.countsAtEnd });
     this.#unit = metrics.field && isDuration(metrics.field) ? 1e9 : 1;
   }
 
@@ -80,10 +81,10 @@ export class Aggregation {
     return ofGroups + this.#accumulators.bytes;
   }
 
-  /** Adds the selected spans that start within the steps. `group` is their row group, if they have one. */
+  /** Adds the selected spans that count within the steps. `group` is their row group, if they have one. */
   addSpans(spans: Spans, selected: Mask, group?: { readonly key: string }): void {
     const { field } = this.#metrics;
-    const observed = observe(spans, selected, this.#steps, field);
+    const observed = observe(spans, selected, this.#steps, this.#metrics);
     if (observed === undefined) return;
     if (field === undefined && !ranksByDuration(spans.rows)) {
       const { rows, steps, groups, counts } = this.#groups.tally(spans, selected, observed, this.#steps.count);

@@ -1,12 +1,20 @@
 // Evaluates a metrics function such as rate(). Steps come from the cache of partial results if their files are the same.
 // The others are aggregated from summaries where these fit, and from row groups elsewhere. The samples are the same.
-import { firstSeries, type Metrics, planOf, type SparseSeries, samplesMax, type TimeSteps } from '@signaldb/traceql';
+import {
+  countedDurationNsMax,
+  firstSeries,
+  type Metrics,
+  planOf,
+  type SparseSeries,
+  samplesMax,
+  type TimeSteps,
+} from '@signaldb/traceql';
 import { keyOfQuery } from '../run/selections.ts';
 import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
 import { bytesOfSeries, joinSeries } from './cached-series.ts';
-import { type Collector, collect, startsOfSteps } from './collect.ts';
+import { type Collector, collect } from './collect.ts';
 import { withIds } from './exemplars.ts';
-import { type FunctionOptions, fill, needsOfScan, needsWholeTraces } from './fill-aggregation.ts';
+import { type FunctionOptions, fill, needsOfScan, needsWholeTraces, scanOfAll } from './fill-aggregation.ts';
 import { FirstGroups } from './first-groups.ts';
 import { undefinedIfTooMany } from './groups.ts';
 import { exactMax } from './quantiles.ts';
@@ -28,11 +36,10 @@ export async function evaluateFunction(metrics: Metrics, options: FunctionOption
     options.onCut();
   };
   const evaluate = async (own: TimeSteps) =>
-    withIds(
-      firstSeries(await aggregate(metrics, { ...options, steps: own, onCut }), onCut, { seriesMax }),
-      tenants,
-      options.signal,
-    );
+    withIds(firstSeries(await aggregate(metrics, { ...options, steps: own, onCut }), onCut, { seriesMax }), tenants, {
+      signal: options.signal,
+      countsAtEnd: metrics.countsAtEnd,
+    });
   const key = keyOfQuery({ metrics, seriesMax, exemplarsMax });
   if (cache === undefined || key === undefined) return evaluate(steps);
   let isJoined = false;
@@ -41,7 +48,7 @@ export async function evaluateFunction(metrics: Metrics, options: FunctionOption
     key: `traceql ${cache.scope} ${key}`,
     steps: { firstNs: steps.first, stepNs: steps.stepNs, count: steps.count },
     // The other spans of a trace may be in any file.
-    reach: isPerSpan ? { min: 1n - steps.stepNs, max: 0n } : {},
+    reach: isPerSpan ? { min: 1n - steps.stepNs - (metrics.countsAtEnd ? countedDurationNsMax : 0n), max: 0n } : {},
     sources: tenants.flatMap(({ sources }) => sources),
     compute: ({ from, to }) =>
       evaluate({ ...steps, first: steps.first + BigInt(from) * steps.stepNs, count: to - from }),
@@ -75,7 +82,7 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
   if (all) return all.results(isExact);
 
   const needs = needsOfScan(metrics, exemplarsMax);
-  const scan = { tenants: scanOfAll(options), signal };
+  const scan = { tenants: scanOfAll(options, metrics.countsAtEnd), signal };
   const first = new FirstGroups(metrics, steps, seriesMax + 1);
   // It also gets groups that are among the first only for a while. Their samples are incomplete, but they come last.
   let likely: Aggregation | undefined = new Aggregation(metrics, wideLimits);
@@ -107,10 +114,6 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
     return some.results(isExact);
   }
 }
-
-/** Each tenant with all its row groups that may have spans within the steps. */
-export const scanOfAll = ({ tenants, steps }: Pick<FunctionOptions, 'tenants' | 'steps'>) =>
-  tenants.map((tenant) => ({ tenant, windows: () => tenant.groupsIn(startsOfSteps(steps)) }));
 
 /**
  * A sketch gives a quantile's bucket, not its value. The result must not depend on which files have summaries, so a query

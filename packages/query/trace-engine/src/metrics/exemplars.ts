@@ -22,18 +22,27 @@ export interface Candidates {
   readonly values: Float64Array;
 }
 
+interface ExemplarOptions {
+  readonly steps: TimeSteps;
+  readonly windows: number;
+  readonly prefers: 'greatest' | 'least';
+  readonly countsAtEnd: boolean | undefined;
+}
+
 /** Divides the time range into equal windows, and keeps the span with the greatest or least value in each, for each group. */
 export class Exemplars {
   readonly windows: number;
   readonly #steps: TimeSteps;
   readonly #windowOfStep: Uint32Array;
   readonly #sign: 1 | -1;
+  readonly #countsAtEnd: boolean | undefined;
   /** By group × `windows` + window. */
   readonly #best = new Map<number, Exemplar>();
   /** Their values times `#sign`, or NaN. */
   #values = new Float64Array(0);
 
-  constructor({ steps, windows, prefers }: { steps: TimeSteps; windows: number; prefers: 'greatest' | 'least' }) {
+  constructor({ steps, windows, prefers, countsAtEnd }: ExemplarOptions) {
+    this.#countsAtEnd = countsAtEnd;
     this.windows = Math.min(windows, steps.count);
     this.#steps = steps;
     this.#windowOfStep = new Uint32Array(steps.count).map((_, step) => Math.floor((step * this.windows) / steps.count));
@@ -44,7 +53,7 @@ export class Exemplars {
   offerRows(spans: Spans, candidates: Candidates, source?: string): void {
     const { rows, steps, values } = candidates;
     const { first, stepNs } = this.#steps;
-    const describe = source === undefined ? spanReader(spans) : undefined;
+    const describe = source === undefined ? spanReader(spans, this.#countsAtEnd) : undefined;
     for (const [slot, i] of this.#improvements(candidates)) {
       const [row, value] = [rows[i]!, values[i]!];
       // Until the start is read, any time in the same step will do.
@@ -127,15 +136,15 @@ function nextBetter(
 /** An exemplar whose ids haven't been read has the place of its span. */
 type Candidate = Exemplar & { readonly place?: { readonly source: string; readonly row: number } };
 
-const idPaths = ['trace_id', 'span_id', 'start_time'];
 const groupsAtOnce = 64;
 
 /** Reads the ids of the exemplars that remain. Ids are a third of a file, so a scan doesn't read them. */
 export async function withIds(
   series: readonly SparseSeries[],
   tenants: readonly TenantSpans[],
-  signal: AbortSignal | undefined,
+  { signal, countsAtEnd }: { readonly signal: AbortSignal | undefined; readonly countsAtEnd: boolean | undefined },
 ): Promise<SparseSeries[]> {
+  const idPaths = ['trace_id', 'span_id', 'start_time', ...(countsAtEnd ? ['duration_ns'] : [])];
   const unread = series.flatMap(({ exemplars }): readonly Candidate[] => exemplars).filter(({ place }) => place);
   const read = new Map<Exemplar, Exemplar>();
   const readGroup = async (source: string, own: readonly Candidate[]): Promise<void> => {
@@ -150,6 +159,7 @@ export async function withIds(
       const columns = await (readsAll ? rows.read(idPaths, signal) : rows.readRows(idPaths, from, to, signal));
       const describe = spanReader(
         new Spans({ rows: 0, epoch: 0n, columns: (path) => (columns.has(path) ? [columns.get(path)!] : []) }),
+        countsAtEnd,
       );
       for (const one of some) read.set(one, { ...describe(one.place!.row - from), value: one.value });
     }

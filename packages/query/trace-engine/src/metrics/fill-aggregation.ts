@@ -12,6 +12,7 @@ import type { Aggregation, AggregationOptions } from './aggregation.ts';
 import { type CollectOptions, type Collector, collect, startsOfSteps } from './collect.ts';
 import { ranksByDuration } from './exemplars.ts';
 import { cachingCollector } from './partial-results.ts';
+import { groupsEndingIn } from './span-ends.ts';
 import { addRollUps, chooseRollUps } from './use-roll-ups.ts';
 import {
   countsTraffic,
@@ -38,6 +39,13 @@ export interface FunctionOptions extends Omit<CollectOptions, 'tenants'> {
 
 export const needsWholeTraces = ({ field, by }: Metrics): boolean => ![field, ...by].every(isOfSpanAlone);
 
+/** Each tenant with all its row groups that may have spans within the steps. */
+export const scanOfAll = ({ tenants, steps }: Pick<FunctionOptions, 'tenants' | 'steps'>, countsAtEnd = false) =>
+  tenants.map((tenant) => ({
+    tenant,
+    windows: () => (countsAtEnd ? groupsEndingIn(tenant, startsOfSteps(steps)) : tenant.groupsIn(startsOfSteps(steps))),
+  }));
+
 /** @param steps with these, the start times of a large group aren't read if it lies within one step */
 export function needsOfScan(
   metrics: Metrics,
@@ -46,8 +54,10 @@ export function needsOfScan(
 ): Pick<Collector, 'paths' | 'needsWholeTraces'> {
   const ofSmall = pathsOfMetrics(metrics, { hasExemplars: exemplarsMax > 0 });
   const ofLarge = pathsOfMetrics(metrics, { hasExemplars: false });
+  const withDurations = [...ofLarge, 'duration_ns'];
   const inOneStep = pathsOfMetrics(metrics, { hasExemplars: false, hasSteps: false });
   function paths({ rows, times }: SpanGroup): readonly string[] {
+    if (metrics.countsAtEnd) return withDurations;
     if (ranksByDuration(rows.rows)) return ofSmall;
     return steps && stepOf(steps, times.min) === stepOf(steps, times.max) ? inOneStep : ofLarge;
   }
@@ -80,6 +90,8 @@ export async function fill(
     ...needsOfScan(metrics, exemplarsMax, steps),
     ...cachingCollector(metrics, aggregation, limits, cache?.results),
   };
+  if (metrics.countsAtEnd)
+    return collect(metrics, inAllSteps, { tenants: scanOfAll({ tenants, steps }, true), signal });
   const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>
     scan(tenant, [...blocks.keys()], {
       add(spans, selected, origin) {

@@ -28,9 +28,9 @@ export class FirstGroups {
 
   /** Notes the groups of the selected spans that contribute to a sample. Returns the spans that may be in the first ones. */
   add(spans: Spans, selected: Mask): Mask {
-    const { field, by } = this.#metrics;
+    const { by } = this.#metrics;
     const mask = this.#upTo(this.#groups.last?.labels, spans, selected);
-    const observed = observe(spans, mask, this.#steps, field);
+    const observed = observe(spans, mask, this.#steps, this.#metrics);
     if (observed === undefined) return noRows(spans.rows);
     const groups = new Groups(by);
     groups.ofRows(spans, mask, observed.rows);

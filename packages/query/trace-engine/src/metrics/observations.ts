@@ -1,11 +1,10 @@
 // The spans that a metrics function counts, or the numbers that it aggregates, as lists in memory that is reused.
-import type { Codes, Column } from '@signaldb/columns';
 import type { Mask } from '@signaldb/query-kit';
-import { type FieldExpression, numbersOf, type TimeSteps } from '@signaldb/traceql';
+import { type FieldExpression, type Metrics, numbersOf, type TimeSteps } from '@signaldb/traceql';
 import { soleColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
 import type { Spans } from '../spans/spans.ts';
-import { scratchOf } from './scratch.ts';
+import { numbersAt } from './numbers-at.ts';
 import { type SteppedRows, stepsOfRows } from './steps-of-rows.ts';
 
 /** Element i of each array describes one observation. A row may occur several times. */
@@ -14,7 +13,6 @@ export interface ObservedRows extends SteppedRows {
   readonly values: Float64Array;
 }
 
-const takeNumbers = scratchOf(Float64Array);
 const noNumbers = new Float64Array(0);
 
 /**
@@ -25,9 +23,9 @@ export function observe(
   spans: Spans,
   selected: Mask,
   steps: TimeSteps,
-  field: FieldExpression | undefined,
+  { field, countsAtEnd }: Metrics,
 ): ObservedRows | undefined {
-  const stepped = stepsOfRows(spans, selected, steps);
+  const stepped = stepsOfRows(spans, selected, steps, countsAtEnd);
   if (stepped === undefined) return undefined;
   if (field === undefined) return { ...stepped, values: noNumbers };
   const column = soleColumn(spans, field);
@@ -36,33 +34,6 @@ export function observe(
     ? withoutNaN(stepped, numbersAt(column, stepped.rows))
     : readNumbers(spans, field, stepped);
   return observed.rows.length > 0 ? observed : undefined;
-}
-
-/** The numbers that some rows have in a column, with `ofNull` for null. The result is valid until the next call. */
-export function numbersAt(column: Column | undefined, rows: Uint32Array, ofNull = Number.NaN): Float64Array {
-  const numbers = takeNumbers(rows.length);
-  const codes = column?.isIdentity ? undefined : column?.codes;
-  if (column?.values.kind === 'long') gatherLongs(column.values.words, codes, rows, numbers);
-  else if (column?.values.kind === 'double') gatherDoubles(column.values.doubles, codes, rows, numbers);
-  else return numbers.fill(ofNull);
-  if (codes) for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] === 0) numbers[i] = ofNull;
-  return numbers;
-}
-
-function gatherLongs(words: Int32Array, codes: Codes | undefined, rows: Uint32Array, numbers: Float64Array): void {
-  for (let i = 0; i < rows.length; i++) {
-    const code = codes === undefined ? rows[i]! + 1 : codes[rows[i]!]!;
-    numbers[i] = words[2 * code + 1]! * 2 ** 32 + (words[2 * code]! >>> 0);
-  }
-}
-
-function gatherDoubles(
-  doubles: Float64Array,
-  codes: Codes | undefined,
-  rows: Uint32Array,
-  numbers: Float64Array,
-): void {
-  for (let i = 0; i < rows.length; i++) numbers[i] = doubles[codes === undefined ? rows[i]! + 1 : codes[rows[i]!]!]!;
 }
 
 function withoutNaN({ rows, steps }: SteppedRows, values: Float64Array): ObservedRows {

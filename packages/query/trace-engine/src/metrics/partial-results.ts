@@ -9,6 +9,7 @@ import type { Spans } from '../spans/spans.ts';
 import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
 import type { Collector } from './collect.ts';
 import { undefinedIfTooMany } from './groups.ts';
+import { endsOfGroup } from './span-ends.ts';
 
 /** A partial result is kept if it has at most one group and step for this many spans. Otherwise, it saves no time. */
 const spansPerSampleMin = 16;
@@ -62,7 +63,8 @@ function aggregateRowGroup(
   }: { readonly group: SpanGroup; readonly stepNs: bigint; readonly hasExemplars: boolean },
 ): Aggregation | undefined {
   // `timeSteps` rounds the start down, but the first span belongs to the step that ends at or after it.
-  const steps = timeSteps({ startNs: group.times.min + stepNs - 1n, endNs: group.times.max, stepNs });
+  const { min, max } = metrics.countsAtEnd ? endsOfGroup(group) : group.times;
+  const steps = timeSteps({ startNs: min + stepNs - 1n, endNs: max, stepNs });
   const groupsMax = Math.floor(spans.rows / (spansPerSampleMin * steps.count));
   if (groupsMax === 0) return undefined;
   const partial = new Aggregation(metrics, {

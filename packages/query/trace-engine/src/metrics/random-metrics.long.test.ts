@@ -33,7 +33,8 @@ it('agrees with the reference interpreter on random queries over random traces',
       traceLimit: new TraceLimit({ bytesMax: 1e6 }),
     }));
     for (let i = 0; i < 100; i++) {
-      const text = queries.metrics();
+      const plain = queries.metrics();
+      const text = i % 3 === 0 && !/compare|with\(/.test(plain) ? `${plain} with(time="end")` : plain;
       // What is done with quantiles afterwards can make their error greater.
       if (text.includes('quantile') && /\) [-+*/<>=!]/.test(text)) continue;
       const query = parseMetricsQuery(text);

@@ -1,5 +1,5 @@
 // Decides which roll-ups serve a metrics function, and adds them a few pages at a time. The others are replaced by their files.
-import { readAhead, rowsIn, TimeSlice } from '@signaldb/query-kit';
+import { readAhead, rowsIn, taskOf } from '@signaldb/query-kit';
 import { overlaps } from '@signaldb/query-kit/time';
 import { type Metrics, stepOf } from '@signaldb/traceql';
 import { daySeconds, hourNs, intervalOf, isWhole, tickOf, timesOfIntervals } from '../roll-up/intervals.ts';
@@ -85,7 +85,7 @@ export async function addRollUps(
       return { ...used, pages: pages.slice(end - pagesAtOnce, end), lastRows, nextRow: pages[end]?.firstGroup };
     });
   });
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const open = ({ rollUp, pages }: (typeof reads)[number]) =>
     Promise.all(pages.map(({ cells }) => partOf(rollUp, cells)));
   const readsAhead = Math.floor(pagesAhead / reads.reduce((most, { pages }) => Math.max(most, pages.length), 1));

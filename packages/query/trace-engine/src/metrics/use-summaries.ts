@@ -39,11 +39,11 @@ export const measuresOf: Readonly<Record<MetricsFunction, readonly Measure[]>> =
 };
 
 /** Undefined if no summary serves a function. */
-export function needsOfMetrics({ function: name, field, by, pipeline }: Metrics): Needs | undefined {
+export function needsOfMetrics({ function: name, field, by, pipeline, countsAtEnd }: Metrics): Needs | undefined {
   const { isOfSpanAlone, found } = planOf(pipeline);
   const isDuration = field?.node === 'intrinsic' && field.intrinsic === 'span:duration';
   const isServed = field === undefined || (isDuration && measuresOf[name].length > 0);
-  return isOfSpanAlone && isServed ? needsOf([found, ...by]) : undefined;
+  return isOfSpanAlone && isServed && !countsAtEnd ? needsOf([found, ...by]) : undefined;
 }
 
 /** The steps in which the spans of a block or a row group may start. `to` is exclusive. */

@@ -1,5 +1,5 @@
 import { withConstants } from '@signaldb/columns';
-import { type Mask, TimeSlice } from '@signaldb/query-kit';
+import { type Mask, taskOf } from '@signaldb/query-kit';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { CollectedTraces } from './collected-traces.ts';
@@ -59,7 +59,7 @@ async function gatherFirst(
   { places, paths, limit, isBeside, signal }: GatherOptions,
 ): Promise<{ readonly spans: Spans; readonly count: number }> {
   const collected = new CollectedTraces(traces, numbers, limit);
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   for (const some of readTogether(placesOf(traces, numbers, places), limit.sideBytesMax)) {
     if (collected.releaseGroups()) await slice.pause();
     const needed = some

@@ -1,4 +1,4 @@
-import { allRows, isEmpty, type Mask, TimeSlice } from '@signaldb/query-kit';
+import { allRows, isEmpty, type Mask, type Task, taskOf } from '@signaldb/query-kit';
 import { Semaphore } from '@signaldb/runtime/async';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
@@ -78,7 +78,7 @@ export interface PipelineRunOptions {
 export class PipelineRun {
   readonly #options: PipelineRunOptions;
   readonly #looksAtSpans: boolean;
-  readonly #slice: TimeSlice;
+  readonly #slice: Task;
   /** A condition that selected spans meet, as far as it can be checked without the rest of their trace. */
   readonly #found: FieldExpression | undefined;
   readonly #foundKey: string | undefined;
@@ -91,7 +91,7 @@ export class PipelineRun {
 
   constructor(options: PipelineRunOptions) {
     this.#options = options;
-    this.#slice = new TimeSlice(options.signal);
+    this.#slice = taskOf(options.signal);
     const plan = planOf(options.pipeline);
     this.#looksAtSpans = plan.isOfSpanAlone && !options.wantsWholeTraces;
     this.#found = isOfSpanAlone(plan.found) ? plan.found : undefined;

@@ -4,7 +4,7 @@
 import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
 import { withCapacity } from '@signaldb/hash';
-import { readAhead, TimeSlice } from '@signaldb/query-kit';
+import { readAhead, taskOf } from '@signaldb/query-kit';
 import type { Cache } from '@signaldb/runtime/cache';
 import { fileOfGroup, fingerprintsOfFile, type SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
@@ -64,7 +64,7 @@ async function join(
   files: readonly SpanFile[],
   signal: AbortSignal | undefined,
 ): Promise<Join> {
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const own = await Promise.all(groups.map((group) => group.fingerprints()));
   const candidates = new Candidates(own.reduce((sum, { length }) => sum + length, 0));
   for (const fingerprints of own) candidates.markOwn(fingerprints);

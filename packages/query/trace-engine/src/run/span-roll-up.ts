@@ -5,7 +5,7 @@ import type { SpanFile } from './span-file.ts';
 import type { BlockContent, SpanSummary } from './summary-format.ts';
 
 /** Identifies the roll-ups of spans in the day index. */
-export const spanRollUpKind: RollUpKind = { name: 'spans-1' };
+export const spanRollUpKind: RollUpKind = { name: 'spans-1', isAdditive: true };
 
 /** The `info` of a segment's block. */
 export interface RollUpInfo extends BlockContent {

@@ -1,6 +1,6 @@
 // A search finds the traces that overlap its range of times, even if their matching spans start outside of it.
 
-import { TimeSlice } from '@signaldb/query-kit';
+import { taskOf } from '@signaldb/query-kit';
 import { hull, isWithin, overlaps, type TimeRange, widen } from '@signaldb/query-kit/time';
 import { findSharedTraces } from '../run/shared-traces.ts';
 import { groupsOfFiles } from '../run/span-file.ts';
@@ -36,7 +36,7 @@ export async function borderGroups(
   if (eligible.size > found.size) {
     const shared = await findSharedTraces([...eligible], [], { cache: tenant.listed.placesCache, signal });
     const byKey = new Map(groups.map((group) => [group.key, group]));
-    const slice = new TimeSlice(signal);
+    const slice = taskOf(signal);
     for (const group of eligible) {
       if (isWithin(group.times, times)) continue;
       const places = [...shared.sharedIn(group)].flatMap(shared.placesOf);

@@ -1,4 +1,4 @@
-import { rowsIn, TimeSlice } from '@signaldb/query-kit';
+import { rowsIn, taskOf } from '@signaldb/query-kit';
 import { type BoundedRange, earliest, isWithin, latest } from '@signaldb/query-kit/time';
 import { Semaphore } from '@signaldb/runtime/async';
 import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
@@ -81,7 +81,7 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
   const traces: FoundTrace[] = [];
   const gathered = gatherTraces(wanted, { places: await placesOfHits(options), paths: () => paths, limit, signal });
   for await (const spans of gathered) {
-    const spansets = await withPauses(new TimeSlice(signal), () => spansetsByTrace(spans, options));
+    const spansets = await withPauses(taskOf(signal), () => spansetsByTrace(spans, options));
     for (let trace = 0; trace < spans.traces.count; trace++) {
       const summary = summaryOf(spans, trace, options);
       traces.push({ ...summary, isCut: limit.exceeded.has(summary.traceId), spansets: spansets.get(trace) ?? [] });

@@ -1,4 +1,4 @@
-import { andNot, type Mask, rowsIn, TimeSlice } from '@signaldb/query-kit';
+import { andNot, type Mask, rowsIn, taskOf } from '@signaldb/query-kit';
 import { earliest, isWithin, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
@@ -130,7 +130,7 @@ async function rankPaused({ ids, places }: PausedTraces, ranking: Ranking, optio
   for (const id of ids) ranking.top.remove(id);
   const gathering = { places: await openPlaces(places), paths: () => pathsOfSearch(query), limit, signal };
   for await (const spans of gatherTraces(tracesOfIds(ids), gathering)) {
-    const { mask } = await withPauses(new TimeSlice(signal), () => evaluatePipeline(spans, query.pipeline));
+    const { mask } = await withPauses(taskOf(signal), () => evaluatePipeline(spans, query.pipeline));
     ranking.add({ spans, mask });
   }
 }

@@ -1,5 +1,5 @@
 import { textOf } from '@signaldb/query-kit';
-import type { Exemplar } from '@signaldb/traceql';
+import { countedEndOf, type Exemplar } from '@signaldb/traceql';
 import type { Spans } from './spans.ts';
 
 /** Reads a text column; undefined stands for null. */
@@ -25,12 +25,17 @@ export function startReader(spans: Spans): (row: number) => bigint {
   return (row) => read(row) ?? 0n;
 }
 
-/** Reads what identifies a span as an exemplar. */
-export function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
+/** Reads what identifies a span as an exemplar. Its time is that at which it counts. */
+export function spanReader(spans: Spans, countsAtEnd = false): (row: number) => Omit<Exemplar, 'value'> {
   const [traceIdOf, spanIdOf, startOf] = [
     textReader(spans, 'trace_id'),
     textReader(spans, 'span_id'),
     startReader(spans),
   ];
-  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '', startNs: startOf(row) });
+  const durationOf = countsAtEnd ? longReader(spans, 'duration_ns') : () => 0n;
+  return (row) => ({
+    traceId: traceIdOf(row) ?? '',
+    spanId: spanIdOf(row) ?? '',
+    startNs: countedEndOf(startOf(row), durationOf(row) ?? 0n),
+  });
 }

@@ -1,5 +1,5 @@
 // Divides the files of a query into blocks of summaries and row groups that have to be scanned, and fetches the blocks.
-import { type Mask, readAhead, TimeSlice } from '@signaldb/query-kit';
+import { type Mask, readAhead, type Task, taskOf } from '@signaldb/query-kit';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { forFiles, type SpanFile } from '../run/span-file.ts';
@@ -75,7 +75,7 @@ export async function visitBlocks<Use extends BlockUse>(
   visit: (use: Use & PermittedBlock, fetched: FetchedBlock) => undefined | 'scan',
   signal: AbortSignal | undefined,
 ): Promise<Map<SpanGroup, Use & PermittedBlock>> {
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const scanned = new Map<SpanGroup, Use & PermittedBlock>();
   const ahead = { open: (one: FoundBlocks<Use>) => fetchBlocks(one, query, slice), aheadMax: () => filesAhead };
   for await (const [{ file, blocks }, fetched] of readAhead(found, ahead)) {
@@ -93,7 +93,7 @@ export async function visitBlocks<Use extends BlockUse>(
 async function fetchBlocks(
   { summary, blocks }: FoundBlocks<BlockUse>,
   query: GroupQuery,
-  slice: TimeSlice,
+  slice: Task,
 ): Promise<(FetchedBlock | undefined)[]> {
   const parts = blocks.map(() => new Map<string, Part>());
   async function fetch(namesOfBlocks: readonly (readonly string[])[]): Promise<boolean> {

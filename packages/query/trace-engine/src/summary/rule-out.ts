@@ -1,5 +1,5 @@
 // Lets a search skip row groups: if no group of a block meets a condition, none of its spans does.
-import { isEmpty, TimeSlice } from '@signaldb/query-kit';
+import { isEmpty, taskOf } from '@signaldb/query-kit';
 import { type FieldExpression, joined } from '@signaldb/traceql';
 import type { SpanGroup } from '../run/span-group.ts';
 import { partNames, type SpanSummary } from '../run/summary-format.ts';
@@ -24,7 +24,7 @@ export async function ruleOut(
     return needs ? [{ conjunct, needs }] : [];
   });
   if (conjuncts.length === 0) return [];
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   const inFile = async (summary: SpanSummary, own: readonly SpanGroup[]): Promise<SpanGroup[]> => {
     const blocks = summary.blocks.filter((block) => own.some((group) => isIn([block], group)));
     const parts = await summary.read(partNames.groups(set), blocks);

@@ -46,7 +46,11 @@ export async function storeFiles(
   return groups;
 }
 
-function batchesOf(traces: readonly PlainTrace[], { groups, random, deleted = [] }: StoreOptions): RecordBatch[] {
+/** The rows of the traces, in a batch for each group. */
+export function batchesOf(
+  traces: readonly PlainTrace[],
+  { groups, random, deleted = [] }: StoreOptions,
+): RecordBatch[] {
   const parts = Array.from({ length: groups }, () => createSignalAppender({ signal: 'traces' }));
   for (const { traceId, spans } of [...deleted, ...traces]) {
     const home = random(groups);

@@ -31,4 +31,11 @@ export function timeSteps({ startNs, endNs, stepNs }: MetricsRange): TimeSteps {
 export const stepOf = ({ first, stepNs }: TimeSteps, timeNs: bigint): number =>
   Number(-floorTo(first - timeNs, stepNs) / stepNs);
 
+/** One hour. It limits how far before its range a query has to look for spans that end in it. */
+export const countedDurationNsMax = 3_600_000_000_000n;
+
+/** The time at which a span counts with the hint `time="end"`. A span of more than an hour counts after its first hour. */
+export const countedEndOf = (startNs: bigint, durationNs: bigint): bigint =>
+  startNs + (durationNs < 0n ? 0n : durationNs < countedDurationNsMax ? durationNs : countedDurationNsMax);
+
 const floorTo = (value: bigint, unit: bigint): bigint => value - (((value % unit) + unit) % unit);

@@ -206,3 +206,69 @@ describe('what was announced is what arrives', () => {
     await expect(fetch()).rejects.toThrow('the column "a" of t was replaced or dropped');
   });
 });
+
+describe('an attribute in the overflow column', () => {
+  const tenant = 'overflow';
+  beforeAll(async () => {
+    await write(tenant, { text: '200', whole: 1, real: 0.5, flag: true });
+    await world.commit();
+    world.attributeColumnsMax = 0;
+    await write(
+      tenant,
+      { text: 500, whole: '500', real: '-1.5', flag: 'false', late: 'card', size: 1, mixed: 1, list: ['a'] },
+      { text: 0.25, whole: '1.5', real: '1 s', flag: 't', late: 'cash', size: 2.5, mixed: 'a' },
+      { text: false },
+    );
+    world.attributeColumnsMax = 1000;
+    await world.commit();
+  });
+
+  it.each([
+    ['text', 'Utf8', ['200', '500', '0.25', 'false']],
+    ['whole', 'Int64', ['1n', '500n']],
+    ['real', 'Float64', [0.5, -1.5]],
+    ['flag', 'Bool', [true, false]],
+    ['late', 'Utf8', ['card', 'cash']],
+    ['size', 'Float64', [1, 2.5]],
+    ['mixed', 'Utf8', ['1', 'a']],
+  ])('is shown in the column span.%s, as %s', async (key, type, expected) => {
+    const from = `FROM traces WHERE "span.${key}" IS NOT NULL`;
+    const sql = `SELECT "span.${key}" ${from} ORDER BY start_time`;
+    const { columns, fetch } = await announced(tenant, sql);
+    expect(columns).toEqual([`span.${key}: ${type}`]);
+    expect(valuesOf(await fetch())).toEqual(expected.map((value) => [value]));
+    expect(valuesOf(await querier.sql(sql, { tenant }))).toEqual(expected.map((value) => [value]));
+    expect(valuesOf(await querier.sql(`SELECT count(*) ${from}`, { tenant }))).toEqual([[`${expected.length}n`]]);
+  });
+
+  it('is found by a number, through views, and in all parts of a split result', async () => {
+    const count = async (rows: string) => valuesOf(await querier.sql(`SELECT count(*) FROM ${rows}`, { tenant }));
+    expect(await count(`traces WHERE "span.whole" = 500`)).toEqual([['1n']]);
+    expect(await count(`(SELECT * FROM spans WHERE "span.late" = 'card')`)).toEqual([['1n']]);
+    const sql = `SELECT "span.late" FROM traces WHERE "span.late" LIKE 'ca%'`;
+    const [plan] = await querier.call(planStatement, { tenant, sql, sharesMax: 2 });
+    const parts = await Promise.all(plan!.shares.map((share) => querier.get(share)));
+    expect(parts.flatMap(valuesOf).flat().sort()).toEqual(['card', 'cash']);
+  });
+
+  it('is read from the files of an announced range whose newest files lack it', async () => {
+    world.attributeColumnsMax = 0;
+    for (const [late, files] of [
+      ['old', 1],
+      [undefined, 64],
+    ] as const)
+      for (let i = 0; i < files; i++) await write('range', late ? { late } : {});
+    const untilNs = epochNs + BigInt(spans + 1);
+    await write('range', { late: 'new' });
+    world.attributeColumnsMax = 1000;
+    await world.commit();
+    const sql = `SELECT "span.late" FROM traces WHERE "span.late" IS NOT NULL AND start_time < ${untilNs}`;
+    expect(valuesOf(await (await announced('range', sql)).fetch())).toEqual([['old']]);
+  });
+
+  it.each(['list', 'never'])('leaves span.%s an unknown column, with advice', async (key) => {
+    await expect(querier.sql(`SELECT "span.${key}" FROM traces`, { tenant })).rejects.toThrow(
+      `attribute(span_overflow, '${key}')`,
+    );
+  });
+});

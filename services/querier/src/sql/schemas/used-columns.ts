@@ -2,6 +2,8 @@
 export interface UsedColumns {
   /** Whether it uses columns without naming them, as `*` does. */
   readonly areAll: boolean;
+  /** Those that it refers to by name, whether or not they exist. */
+  readonly named?: readonly string[];
   readonly has: (name: string) => boolean;
 }
 

@@ -1,8 +1,8 @@
 // ../../selectors.test.ts has the cases that all languages share.
 import { afterAll, expect, it } from '@jest/globals';
 import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { metricNameOf } from '@signaldb/metric-engine/otlp-names';
 import { policyOf } from '@signaldb/query-kit/policy';
+import { metricNameOf } from '@signaldb/tables/otlp-names';
 import { permittedSql } from './permitted-rows.ts';
 
 const database = openDatabase({ threads: 1 });

@@ -1,9 +1,9 @@
 // An account's policy as a condition of SQL. It selects the rows that the other languages show.
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { metricNameSql } from '@signaldb/metric-engine/otlp-names';
 import { type LabelTest, metricNameLabel, ownerLabel, type Policy, resourceColumnOf } from '@signaldb/query-kit/policy';
 import { remoteWriteScopes, signalTableOf } from '@signaldb/tables';
+import { metricNameSql } from '@signaldb/tables/otlp-names';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 

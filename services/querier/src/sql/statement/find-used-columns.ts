@@ -5,10 +5,17 @@ import type { CheckedStatement } from './checked-statement.ts';
 /** Examines a statement and the views of the catalog that it reads. */
 export function usedColumns(statement: CheckedStatement): UsedColumns {
   const parts = [statement, ...statement.storedViews.map(({ query }) => query)];
-  if (parts.some(usesAll)) return allUsed;
+  const named = namedColumns(statement);
+  if (parts.some(usesAll)) return { ...allUsed, named };
   const names = new Set(parts.flatMap(({ tree }) => namesIn(tree)));
-  return { areAll: false, has: (name) => names.has(name.toLowerCase()) };
+  return { areAll: false, named, has: (name) => names.has(name.toLowerCase()) };
 }
+
+/** The columns that a statement and its views refer to, as they are written. */
+export const namedColumns = (statement: CheckedStatement): string[] =>
+  [statement, ...statement.storedViews.map(({ query }) => query)].flatMap(({ references }) =>
+    references.columns.map(({ name }) => name.at(-1)!),
+  );
 
 /** All names that may be those of columns. In `body.lower()`, the parser takes the column for a schema. */
 function namesIn(tree: TreeNode): string[] {

@@ -1,5 +1,5 @@
 import type { Pipeline } from '../../ast.ts';
-import { stepOf, type TimeSteps } from '../../values/time-steps.ts';
+import { countedEndOf, stepOf, type TimeSteps } from '../../values/time-steps.ts';
 import { runPipeline, spansOf } from './pipeline.ts';
 import type { PlainSpan, PlainTrace } from './plain-trace.ts';
 import { TraceFacts } from './trace-facts.ts';
@@ -15,14 +15,19 @@ export interface FoundSpan {
 }
 
 /**
- * The spans in the result of a resolved pipeline that start within the steps, without duplicates. The pipeline is
+ * The spans in the result of a resolved pipeline that start, or end, within the steps, without duplicates. The pipeline is
  * evaluated for whole traces.
  */
-export function spansIn(pipeline: Pipeline, traces: readonly PlainTrace[], steps: TimeSteps): FoundSpan[] {
+export function spansIn(
+  pipeline: Pipeline,
+  traces: readonly PlainTrace[],
+  steps: TimeSteps,
+  countsAtEnd = false,
+): FoundSpan[] {
   return traces.flatMap((trace) => {
     const facts = new TraceFacts(trace);
     return spansOf(runPipeline(facts, pipeline, trace.spans)).flatMap((span) => {
-      const step = stepOf(steps, span.startNs);
+      const step = stepOf(steps, countsAtEnd ? countedEndOf(span.startNs, span.durationNs) : span.startNs);
       return step < 0 || step >= steps.count ? [] : [{ facts, span, traceId: trace.traceId, step, values: [] }];
     });
   });

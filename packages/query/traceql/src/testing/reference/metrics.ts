@@ -23,7 +23,7 @@ export function evaluateMetrics(
 ): readonly Series[] {
   const steps = timeSteps(range);
   const fromSpans = (expression: Metrics | Compare): readonly Series[] => {
-    const found = spansIn(expression.pipeline, traces, steps);
+    const found = spansIn(expression.pipeline, traces, steps, query.countsAtEnd);
     if (expression.node === 'compare') return compareSpans(expression, found, steps);
     const isTotalCount = expression.field === undefined && expression.by.length === 0;
     if (isTotalCount && found.length === 0 && traces.length > 0)

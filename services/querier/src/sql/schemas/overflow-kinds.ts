@@ -12,47 +12,58 @@ import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { fileId, type TableFile } from '../../files/table-file.ts';
 
-/** Bits for the kinds of numbers that an attribute has. An array of `doubles` may contain integers too. */
-export const NumberKind = { integer: 1, double: 2, integers: 4, doubles: 8 } as const;
+/**
+ * Bits for the kinds of values that an attribute has. An array of `doubles` may contain integers too. A `numeral` is a
+ * string that begins like a number.
+ */
+export const ValueKind = {
+  integer: 1,
+  double: 2,
+  integers: 4,
+  doubles: 8,
+  boolean: 16,
+  string: 32,
+  numeral: 64,
+} as const;
 
-/** The bits of {@link NumberKind} for each attribute, by the name of its column, such as `span.total`. */
-export type NumberKinds = ReadonlyMap<string, number>;
+/** The bits of {@link ValueKind} for each attribute, by the name of its column, such as `span.total`. */
+export type AttributeKinds = ReadonlyMap<string, number>;
 
-const bytesOf = (kinds: NumberKinds): number => 256 + 128 * kinds.size;
+const bytesOf = (kinds: AttributeKinds): number => 256 + 128 * kinds.size;
 const readsAtOnce = 16;
 const overflowKey = /^(\w+)_overflow\0key$/;
 
 /** The name of the overflow column that belongs to the column of an attribute. */
 export const overflowColumnOf = (attribute: string): string => `${attribute.slice(0, attribute.indexOf('.'))}_overflow`;
 
-/** The attributes whose numbers are wanted. */
-export interface NumbersRequest {
+/** The attributes whose values are wanted. */
+export interface KindsRequest {
   /** All columns of the table. */
   readonly columns: readonly TableColumn[];
-  readonly attributes: readonly TableColumn[];
+  readonly attributes: readonly Pick<TableColumn, 'name'>[];
   /** Whether damaged and missing files are left out. Only the queries that read their rows have to fail. */
   readonly skipsDamaged?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /**
- * Finds the numbers in the overflow columns of a signal's files. Most files have no overflow according to their
+ * Finds the kinds of values in the overflow columns of a signal's files. Most files have no overflow according to their
  * manifest, and aren't opened. Of the others, only these columns are fetched, and only once, because files never change.
  */
-export class OverflowNumbers {
+export class OverflowKinds {
   readonly #store: ObjectStore;
-  readonly #known = new Cache<NumberKinds>({ name: 'sql-overflow-numbers', bytesMax: 32 << 20 });
+  readonly #known = new Cache<AttributeKinds>({ name: 'sql-overflow-numbers', bytesMax: 32 << 20 });
 
   constructor(store: ObjectStore) {
     this.#store = store;
   }
 
-  /** The numbers of all the files together, perhaps also of other attributes. @throws ObjectStoreError, ParquetError */
-  async of(open: OpenFiles, files: readonly TableFile[], request: NumbersRequest): Promise<NumberKinds> {
+  /** The kinds in all the files together, perhaps also of other attributes. @throws ObjectStoreError, ParquetError */
+  async of(open: OpenFiles, files: readonly TableFile[], request: KindsRequest): Promise<AttributeKinds> {
     const { columns, skipsDamaged, signal } = request;
     const keyIds = keyIdsOf(request);
-    const mayHaveNumbers = ({ projection }: TableFile): boolean => !keyIds.every((id) => projection?.hasOnlyNulls(id));
-    const numbersOf = async (file: TableFile): Promise<NumberKinds> => {
+    const mayHaveValues = ({ projection }: TableFile): boolean => !keyIds.every((id) => projection?.hasOnlyNulls(id));
+    const kindsIn = async (file: TableFile): Promise<AttributeKinds> => {
       const key = fileId(file.source) + (file.projection?.revision ?? '');
       try {
         return await this.#known.loadCancellable(key, () => this.#read(open, file, columns), bytesOf, signal);
@@ -62,21 +73,21 @@ export class OverflowNumbers {
         throw error;
       }
     };
-    const found = await pMap(files.filter(mayHaveNumbers), numbersOf, { concurrency: readsAtOnce });
+    const found = await pMap(files.filter(mayHaveValues), kindsIn, { concurrency: readsAtOnce });
     const all = new Map<string, number>();
     for (const kinds of found) for (const [name, bits] of kinds) all.set(name, (all.get(name) ?? 0) | bits);
     return all;
   }
 
-  #read(open: OpenFiles, file: TableFile, columns: readonly TableColumn[]): Promise<NumberKinds> {
+  #read(open: OpenFiles, file: TableFile, columns: readonly TableColumn[]): Promise<AttributeKinds> {
     const rename: Rename = (schema) => projectFile(schema, columns, file.projection).schema;
-    if (file.source.kind !== 'object') return open.read(file, (copy) => numbersOfFile(copy, rename));
-    return namingDamage(file.source, numbersOfFile(objectReader(this.#store, file), rename));
+    if (file.source.kind !== 'object') return open.read(file, (copy) => kindsOfFile(copy, rename));
+    return namingDamage(file.source, kindsOfFile(objectReader(this.#store, file), rename));
   }
 }
 
 /** The field ids of the keys in the attributes' overflow columns. -1 for a column that the catalog doesn't have yet. */
-function keyIdsOf({ columns, attributes }: NumbersRequest): number[] {
+function keyIdsOf({ columns, attributes }: KindsRequest): number[] {
   const names = new Set(attributes.map(({ name }) => overflowColumnOf(name)));
   return columns
     .filter(({ name }) => names.has(name))
@@ -88,7 +99,7 @@ function keyIdsOf({ columns, attributes }: NumbersRequest): number[] {
 
 type Rename = (schema: readonly SchemaElement[]) => readonly SchemaElement[];
 
-async function numbersOfFile(file: ByteReader, rename: Rename): Promise<NumberKinds> {
+async function kindsOfFile(file: ByteReader, rename: Rename): Promise<AttributeKinds> {
   const kinds = new Map<string, number>();
   for (const group of await openRowGroups(file, { ...uncached(), rename })) {
     for (const path of group.leaves.keys()) {
@@ -114,7 +125,7 @@ async function addScope(kinds: Map<string, number>, group: RowGroup, scope: stri
 
 type Texts = Extract<Values, { kind: 'text' }>;
 
-/** The kinds of numbers for each code of the keys. */
+/** The kinds of values for each code of the keys. */
 function kindsByKey(keys: Column, values: Column, texts: Texts): Uint8Array {
   const ofValue = Uint8Array.from({ length: texts.count + 1 }, (_, code) => (code === 0 ? 0 : kindOf(texts, code)));
   if (!ofValue.some((bits) => bits !== 0)) return new Uint8Array(0);
@@ -124,14 +135,20 @@ function kindsByKey(keys: Column, values: Column, texts: Texts): Uint8Array {
   return ofKey;
 }
 
-/** The kind of a value in OTLP's JSON. Its third character tells the type: `{"intValue":"5"}`. 0 if it is no number. */
+/** The kind of a value in OTLP's JSON. Its third character tells the type: `{"intValue":"5"}`. 0 if SQL can't show it. */
 function kindOf({ bytes, starts, ends }: Texts, code: number): number {
   const letter = String.fromCharCode(bytes[starts[code]! + 2] ?? 0);
-  if (letter === 'i') return NumberKind.integer;
-  if (letter === 'd') return NumberKind.double;
+  if (letter === 'i') return ValueKind.integer;
+  if (letter === 'd') return ValueKind.double;
+  if (letter === 'b')
+    return bytes.toString('latin1', starts[code]! + 2, starts[code]! + 6) === 'bool' ? ValueKind.boolean : 0;
+  if (letter === 's') {
+    const first = String.fromCharCode(bytes[starts[code]! + '{"stringValue":"'.length]!);
+    return ValueKind.string | (/[-\d]/.test(first) ? ValueKind.numeral : 0);
+  }
   if (letter !== 'a') return 0;
   const elements = bytes.toString('latin1', starts[code]! + '{"arrayValue"'.length, ends[code]);
   if (/"(?:string|bool|bytes|array|kvlist)Value"|\{\}/.test(elements)) return 0;
-  if (elements.includes('"doubleValue"')) return NumberKind.doubles;
-  return elements.includes('"intValue"') ? NumberKind.integers : 0;
+  if (elements.includes('"doubleValue"')) return ValueKind.doubles;
+  return elements.includes('"intValue"') ? ValueKind.integers : 0;
 }
