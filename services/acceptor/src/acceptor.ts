@@ -13,20 +13,24 @@ import { endpointMetadata } from '@signaldb/http-writes';
 import type { Catalog } from '@signaldb/iceberg';
 import { partsKey, relayKey } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
-import { orAfter } from '@signaldb/runtime/async';
+import { everyTick, orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
 import { Arrivals } from './arrivals.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
 import { openLogCopies } from './copies/log-copies.ts';
+import { openDropRules } from './drop-rules.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
 import { createWriteStream } from './flight/writes.ts';
+import { FloodWatch } from './floods/flood-watch.ts';
+import { tickSeconds } from './floods/thresholds.ts';
 import { EarliestTimes } from './forward/earliest-times.ts';
 import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
 import { createProgress } from './forward/progress.ts';
+import { WriterBacklog } from './forward/writer-backlog.ts';
 import { createIntake } from './intake.ts';
 import { Rejections } from './limits/rejections.ts';
 import { SeriesDropAgreement } from './limits/series-drop-agreement.ts';
@@ -139,7 +143,9 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const coverage = inproc ? undefined : opened.add('coverage', openCoverage(forwarded, cluster, copiedLsn));
     if (copies) wal.useCopies(copies);
     copies?.onCopied(() => coverage?.copied());
+    const backlog = new WriterBacklog(1 << 20, () => live.flush());
     const sender = forwardLog(forwarded, cluster, {
+      backlog,
       coverage,
       limits,
       metrics,
@@ -147,9 +153,16 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     opened.add('waits', watchOverdueWaits(progress, sender));
     const { limitsFile: file, repeatMsMax } = config;
-    const limitOptions = { ...cluster, dataDir, repeatMsMax, rejections, logger, metrics: deps.metrics };
+    const { notLive } = seriesLimit;
+    const limitOptions = { ...cluster, notLive, dataDir, repeatMsMax, rejections, logger, metrics: deps.metrics };
     const tenantLimits = file ? opened.add('limits', await openTenantLimits({ ...limitOptions, file })) : undefined;
     const tenants = new TenantCount(deps.catalog, config.tenantsMax);
+    const acceptors = (): number => membership.services('acceptor').length;
+    const floods = new FloodWatch({ ...limitOptions, registry: seriesLimit.registry, tenants, acceptors });
+    opened.add(
+      'floods',
+      everyTick(1000 * tickSeconds, () => floods.tick()),
+    );
     const reserveOptions = { dataDir, log, sender, admitted: admission.admitted, hasWriter: Boolean(inproc), logger };
     const reserve = opened.add('reserve', await openDiskReserve(reserveOptions));
     const earliest = inproc ? undefined : new EarliestTimes();
@@ -160,11 +173,18 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         ? undefined
         : new SeriesDropAgreement({ ...cluster, log, repeatMsMax, seriesMax: config.seriesMax });
     const arrivals = new Arrivals();
+    const { documents } = controlPlane;
+    const attemptOf = (tenant: string, identity: string): string | undefined =>
+      tenantLimits?.attemptOf(tenant, identity) ?? cuts?.attemptOf(tenant, identity);
+    const drops = opened.add('drops', openDropRules({ ...limitOptions, documents, attemptOf }));
     const intake = createIntake({
+      backlog,
+      drops,
       arrivals,
       cuts,
       earliest,
       reserve,
+      floods,
       tenants,
       limits: tenantLimits,
       seriesLimit,
@@ -180,7 +200,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
 
     const oldestAge = () => oldestAgeSeconds(log, progress, now);
-    const refusals = createRefusalRecord({ log, dataDir, metrics });
+    const refusals = createRefusalRecord({ log, arrivals, dataDir, metrics });
     const onRefused = refusals.add;
     const { retryAfterMs, flightWaitMsMax: waitMsMax } = config;
     const tables = createUserTables(deps.catalog);
@@ -224,7 +244,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       trim: trimmer.trim,
       copies: copies?.kept,
       tenants,
-      limitActions: [tenantLimits?.actions ?? [], cuts?.action ?? [], senders?.action ?? []].flat(),
+      limitActions: [tenantLimits?.actions ?? [], cuts?.action ?? [], senders?.action ?? [], drops.action].flat(),
     });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
@@ -256,6 +276,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         progress,
         refusals,
         rejections,
+        floods,
         copies,
         lostRecords: wal.lostRecords,
         acknowledgedLsn: () => intake.acknowledgedLsn,
@@ -290,7 +311,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     copies?.start();
     if (copies) opened.add('copies', copies);
     let isAdmitted = false;
-    const opening = Promise.all([admission.admitted, membership.clock.known]).then(() => {
+    const opening = Promise.all([admission.admitted.then(drops.load), membership.clock.known]).then(() => {
       isAdmitted = true;
       intake.open();
       const records = missingRecords(log);

@@ -37,3 +37,24 @@ test('is bounded in size and age, and says how far back it reaches', () => {
   clock.nowMs += 200_000;
   expect(arrivals.read('a')).toMatchObject({ arrivals: [], keptMs: 180_000 });
 });
+
+test.each([
+  ['busy', 'a', true],
+  ['no_memory', 'a', true],
+  ['rate_limited', 'a', true],
+  ['invalid', 'a', false],
+  ['log_full', 'a', false],
+  ['busy', 'b', false],
+] as const)('a rejection as %s for the tenant %s sheds rows of the tenant a: %s', (reason, tenant, isShed) => {
+  const { clock, arrivals, add } = start();
+  add();
+  arrivals.reject(reason, { tenant, signal: 'logs' });
+  clock.nowMs += 5;
+  expect(arrivals.read('a').shed).toEqual(isShed ? [['logs', 5]] : []);
+});
+
+test('reports the first 100 characters of a sender’s name', () => {
+  const { arrivals, add } = start();
+  add({ origin: 'x'.repeat(101) });
+  expect(Object.values(arrivals.read('a').names!)).toEqual(['x'.repeat(100)]);
+});

@@ -2,11 +2,16 @@
 import { randomUUID } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import type { RecentArrivals } from '@signaldb/protocol';
+import type { RefusalReason } from './refusal.ts';
 
-/** An acknowledged request of a sender. */
-export interface Delivery {
+/** Where the rows of a request belong. */
+export interface Destination {
   readonly tenant: string;
   readonly signal: string;
+}
+
+/** An acknowledged request of a sender. */
+export interface Delivery extends Destination {
   readonly origin: string;
   readonly rows: number;
   /** The Unix time of its newest row. 0 if its rows have no time. */
@@ -18,6 +23,7 @@ interface Arrival {
   readonly sequence: number;
   readonly signal: string;
   readonly sender: number;
+  readonly name: string;
   readonly atMs: number;
   rows: number;
   newestMs: number;
@@ -27,11 +33,15 @@ interface TenantArrivals {
   readonly list: Arrival[];
   /** The arrivals of the current second that nobody has read, by signal and sender. */
   readonly open: Map<string, Arrival>;
+  /** When a request of each signal was last shed. */
+  readonly shed: Map<string, number>;
   second: number;
 }
 
 const keptMsMax = 180_000;
 const freshMsMax = 15_000;
+const nameCharsMax = 100;
+const sheddingReasons: readonly RefusalReason[] = ['busy', 'no_memory', 'rate_limited'];
 const arrivalsMax = 10_000;
 /** Senders are hashed to this many values, which bounds the arrivals of a second. */
 const senderHashes = 251;
@@ -57,7 +67,15 @@ export class Arrivals {
     const key = `${signal} ${sender} ${atMs - newestMs > freshMsMax}`;
     let arrival = open.get(key);
     if (!arrival) {
-      arrival = { sequence: ++this.#sequence, signal, sender, atMs, rows: 0, newestMs: 0 };
+      arrival = {
+        sequence: ++this.#sequence,
+        signal,
+        sender,
+        name: origin.slice(0, nameCharsMax),
+        atMs,
+        rows: 0,
+        newestMs: 0,
+      };
       open.set(key, arrival);
       list.push(arrival);
     }
@@ -65,27 +83,39 @@ export class Arrivals {
     arrival.newestMs = Math.max(arrival.newestMs, newestMs > 0 ? Math.min(newestMs, atMs) : atMs);
   }
 
+  /** Notes a rejected request. It adds no tenant, because its name may not have passed the limit of tenants. */
+  reject(reason: RefusalReason, { tenant, signal }: Destination): void {
+    if (sheddingReasons.includes(reason)) this.#tenants.get(tenant)?.shed.set(signal, this.#now());
+  }
+
   /** The arrivals after a cursor. All of them if it is from before a restart. */
   read(tenant: string, cursor = ''): RecentArrivals {
     const nowMs = this.#now();
     const ageOf = (timeMs: number): number => Math.max(0, Math.round(nowMs - timeMs));
-    const { list, open } = this.#current(tenant, nowMs);
+    const { list, open, shed } = this.#current(tenant, nowMs);
     open.clear();
     const after = cursor.startsWith(this.#id) ? Number(cursor.slice(this.#id.length)) : 0;
+    const unread = list.slice(list.findLastIndex(({ sequence }) => sequence <= after) + 1);
     return {
       cursor: `${this.#id}${this.#sequence}`,
       uptimeMs: ageOf(this.#startedMs),
       keptMs: list.length < arrivalsMax ? keptMsMax : ageOf(list[0]!.atMs),
-      arrivals: list
-        .slice(list.findLastIndex(({ sequence }) => sequence <= after) + 1)
-        .map(({ signal, sender, rows, atMs, newestMs }) => [signal, sender, rows, ageOf(atMs), ageOf(newestMs)]),
+      arrivals: unread.map(({ signal, sender, rows, atMs, newestMs }) => [
+        signal,
+        sender,
+        rows,
+        ageOf(atMs),
+        ageOf(newestMs),
+      ]),
+      names: Object.fromEntries(unread.map(({ signal, sender, name }) => [`${signal} ${sender}`, name])),
+      shed: [...shed].filter(([, atMs]) => atMs <= nowMs).map(([signal, atMs]) => [signal, ageOf(atMs)]),
     };
   }
 
   /** Discards a tenant's old arrivals once a second. */
   #current(tenant: string, nowMs: number): TenantArrivals {
     const second = Math.floor(nowMs / 1000);
-    const own: TenantArrivals = this.#tenants.get(tenant) ?? { list: [], open: new Map(), second: 0 };
+    const own: TenantArrivals = this.#tenants.get(tenant) ?? { list: [], open: new Map(), shed: new Map(), second: 0 };
     if (own.second === second) return own;
     this.#tenants.set(tenant, own);
     own.second = second;

@@ -7,11 +7,14 @@ import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
 import type { Arrivals } from './arrivals.ts';
 import { type BatchIntake, createBatchIntake } from './batch-intake.ts';
 import type { CopyGroup } from './copies/copy-group.ts';
+import type { Drop, DropRules } from './drop-rules.ts';
 import type { WasDropped } from './dropped-tables.ts';
+import type { FloodWatch } from './floods/flood-watch.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { EarliestTimes } from './forward/earliest-times.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
+import type { WriterBacklog } from './forward/writer-backlog.ts';
 import { asRepeated, asStored, type StoredPart, withLimit } from './limits/partial-write.ts';
 import type { SeriesCut, SeriesDropAgreement } from './limits/series-drop-agreement.ts';
 import type { SeriesLimit } from './limits/series-limit.ts';
@@ -20,10 +23,10 @@ import type { TenantCount } from './limits/tenant-count.ts';
 import type { Admission, LimitedRequest, TenantLimits } from './limits/tenant-limits.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
-import { TurnBudget } from './turn-budget.ts';
 import type { DiskReserve } from './wal/disk-reserve.ts';
 import { type OtlpEncoding, otlpKind, remoteWriteKinds, repeatKeys } from './wal/log-record.ts';
 import { requestIdentity } from './wal/request-identity.ts';
+import { WriteTurns } from './write-turns.ts';
 
 export interface IntakeOptions {
   readonly log: Pick<Log, 'append' | 'findWrite'>;
@@ -51,8 +54,11 @@ export interface IntakeOptions {
   readonly seriesLimit?: Pick<SeriesLimit, 'cut' | 'registry'>;
   /** Absent if no retry can come from another acceptor. */
   readonly cuts?: SeriesDropAgreement | undefined;
+  readonly drops?: Pick<DropRules, 'hasAny' | 'apply'>;
+  readonly backlog?: WriterBacklog;
   readonly reserve?: Pick<DiskReserve, 'take'>;
   readonly arrivals?: Pick<Arrivals, 'add'>;
+  readonly floods?: Pick<FloodWatch, 'add'>;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -69,8 +75,10 @@ export interface Intake {
   /** Does the same for a request of Prometheus' remote write. */
   remoteWrite(request: RemoteWriteRequest): Promise<AppendResult>;
   readonly batch: BatchIntake;
+  /** Listeners wait for a turn before they convert a request. */
+  readonly turns: Pick<WriteTurns, 'check' | 'wait'>;
   /** Throws a Refusal if the tenant is beyond its rate limit. Call it before a request is converted. */
-  checkRate(tenant: string, bodyBytes: number): void;
+  checkRate(tenant: string, bodyBytes: number, signal: SignalName): void;
   /** Does the same, and also checks the memory. Call it before a request is divided. */
   checkRoom(tenant: string, bytes: number): void;
   /**
@@ -89,10 +97,7 @@ export interface Intake {
 }
 
 /** The part of the intake that the listeners for signals use. */
-export type SignalIntake = Pick<Intake, 'otlp' | 'remoteWrite' | 'checkRate'>;
-
-/** In the single process, queries wait while requests are decoded. A large request takes several turns of the event loop. */
-const decodingMsMax = 1;
+export type SignalIntake = Pick<Intake, 'otlp' | 'remoteWrite' | 'checkRate' | 'turns'>;
 
 /** On their way into a file, rows are copied this often: to columns, to a batch, and for the encoder. */
 const copiesOfRows = 3;
@@ -112,6 +117,8 @@ export interface OtlpRequest {
   readonly sender?: string | undefined;
   /** Whether a router has chosen this acceptor for the sender. */
   readonly isRouted?: boolean | undefined;
+  /** Set for the results of rules and for audit records, which drop rules leave alone. */
+  readonly isNeverDropped?: boolean | undefined;
   /** Whether it is a part of a request that `admitDivided` has counted. */
   readonly isPart?: boolean | undefined;
   /** Names the sender for the watermarks of rules. Absent for SignalDB's own rows. */
@@ -119,7 +126,7 @@ export interface OtlpRequest {
 }
 
 /** A request of Prometheus' remote write as the client sent it. */
-interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin' | 'isRouted' | 'isPart'> {
+interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin' | 'isRouted' | 'isPart' | 'isNeverDropped'> {
   readonly tenant: string;
   readonly encoding: RemoteWriteEncoding;
   readonly body: Uint8Array;
@@ -128,11 +135,12 @@ interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin' | 'is
 }
 
 /** A request of a signal, ready to be decoded and logged. */
-interface SignalWrite extends LimitedRequest, Pick<OtlpRequest, 'origin' | 'isPart'> {
+interface SignalWrite extends LimitedRequest, Pick<OtlpRequest, 'origin' | 'isPart' | 'isNeverDropped'> {
   /** The kind of its WAL record, which has the payload. */
   readonly kind: number;
   /** The size of the uncompressed request. */
   readonly bytes: number;
+  readonly drop?: Drop;
   /** What a retry of the request has in common with it, if it gives the same rows. */
   identity(result: AppendResult): string;
   /** Returns the partial success for the client. Throws if the request is refused after all. */
@@ -161,14 +169,14 @@ export function createIntake(options: IntakeOptions): Intake {
   let isClosed = false;
   let acknowledgedInMemory = 0;
   let acknowledgedLsn = 0;
-  const decoding = coverage ? undefined : new TurnBudget(decodingMsMax);
+  const turns = new WriteTurns(options.backlog);
 
-  function checkMemory(bytes: number): void {
-    if (memory && !memory.hasRoomFor(copiesOfRows * bytes))
+  function checkMemory(bytes: number, isReserved = false): void {
+    if (memory && !memory.hasRoomFor(copiesOfRows * bytes, isReserved))
       throw new Refusal('no_memory', `${memory.shortage}; try again later`);
   }
 
-  const checkRate = (tenant: string, bodyBytes: number): void => limits?.checkRate(tenant, bodyBytes);
+  const checkRate: Intake['checkRate'] = (tenant, bodyBytes, signal) => limits?.checkRate(tenant, bodyBytes, signal);
 
   function countedRefusal(error: unknown): unknown {
     const refusal = toRefusal(error);
@@ -235,7 +243,8 @@ export function createIntake(options: IntakeOptions): Intake {
     return answers.length > 0 && answers.every(Boolean);
   }
 
-  async function takeRequest(request: SignalWrite, started: number): Promise<AppendResult> {
+  async function takeRequest(sent: SignalWrite, started: number): Promise<AppendResult> {
+    const request = options.drops?.hasAny && !sent.isNeverDropped ? options.drops.apply(sent) : sent;
     if (tenants && !tenants.has(request.tenant)) await tenants.admit(request.tenant);
     return logRequest(request, limits ? await limits.admit(request, request.isPart ? 0 : request.bytes) : {}, started);
   }
@@ -256,7 +265,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const { remainder } = admission;
     const cuts = signal === 'metrics' && encoding === 'protobuf' ? options.cuts : undefined;
     const nameOf = () => ({ tenant, key: request.bodyIdentity(), earlier: remainder?.digest });
-    let agreed = cuts && !cuts.isEmpty ? cuts.find(nameOf()) : undefined;
+    let agreed: SeriesCut | undefined;
     const stage = (bytes: Uint8Array): StagedRows => {
       // Series that are about to be cut must not get numbers.
       const isKept = agreed !== undefined && (bytes !== payload || (agreed.length === 0 && !remainder));
@@ -286,15 +295,25 @@ export function createIntake(options: IntakeOptions): Intake {
       return { whole: result, part, ...logged };
     };
     // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
-    let logged = decoding
-      ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows, tenant)
-      : writeRows(stage(payload));
+    // A separate acceptor cuts its rows so often that decoding in parts would keep starting again.
+    const task = turns.taskOf(request);
+    let logged = await (coverage
+      ? task.run([].values(), () => {
+          // This acceptor may have agreed to a cut while the request was waiting.
+          agreed = cuts && !cuts.isEmpty ? cuts.find(nameOf()) : undefined;
+          return writeRows(stage(payload));
+        })
+      : task.run(live.stageInParts(tenant, signal, payload, encoding), writeRows));
     if (logged.proposed) {
       agreed = await cuts!.agree({ ...nameOf(), cut: logged.proposed });
       logged = writeRows(stage(payload));
     }
     const { whole, part, write, first } = logged;
-    if (write && !first) admission.onStored?.();
+    if (write && !first) {
+      admission.onStored?.();
+      options.backlog?.add(write.lsn, request.bytes);
+    }
+    if (!first) request.drop?.count();
     if (whole.rejected && !first) metrics.rejectedItems.inc({ signal }, whole.rejected.count);
     const stored = part ?? asRepeated(whole, first?.fingerprint, remainder);
     const result = stored?.result ?? whole;
@@ -305,12 +324,14 @@ export function createIntake(options: IntakeOptions): Intake {
     if (first && (await areDropped(tables(), first))) return logRequest(request, admission, started, first.lsn);
     if (write && durability !== 'memory') await acknowledgeable(write, tables);
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
-    if (write && origin !== undefined) options.arrivals?.add({ tenant, signal, origin, rows: result.rows, newestMs });
+    // Rules must not wait for a sender whose rows are all dropped.
+    if ((write || request.drop) && origin !== undefined)
+      options.arrivals?.add({ tenant, signal, origin, rows: result.rows + (request.drop?.rows ?? 0), newestMs });
     if (first) {
       metrics.repeats.inc({ signal });
       return answer;
     }
-    metrics.countNamespaces(tenant, signal, remainder?.payload ?? payload);
+    if (origin !== undefined || request.isPart) options.floods?.add(request, remainder?.payload ?? payload);
     metrics.acceptedRequests.inc({ signal });
     metrics.acceptedBytes.inc({ signal }, request.bytes);
     for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);
@@ -321,24 +342,28 @@ export function createIntake(options: IntakeOptions): Intake {
     return answer;
   }
 
-  function admit(bytes: number): void {
-    checkMemory(bytes);
+  function admit(bytes: number, isReserved: boolean): void {
+    checkMemory(bytes, isReserved);
     if (durability === 'replicated') copies?.check();
   }
 
   async function takeOtlp(request: OtlpRequest): Promise<AppendResult> {
-    const { tenant, protocol, signal, encoding, body, origin, isPart } = request;
+    const { tenant, protocol, signal, encoding, body, origin, isPart, isNeverDropped } = request;
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
-      if (!isPart) checkRate(tenant, body.length);
-      admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
+      if (!isPart) checkRate(tenant, body.length, signal);
+      // JSON is parsed into objects first.
+      admit(encoding === 'json' ? 2 * body.length : body.length, isNeverDropped || signal === 'metrics');
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
       const about = { tenant, origin, isPart, signal, bytes: body.length, identity, bodyIdentity: identity };
       // JSON is converted before it is written, so that every release reads the same rows from the record.
       const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
-      return await takeRequest({ ...about, ...logged, check: isPart ? rejectedOf : read.check }, started);
+      return await takeRequest(
+        { ...about, ...logged, isNeverDropped, check: isPart ? rejectedOf : read.check },
+        started,
+      );
     } catch (error) {
       throw countedRefusal(read?.explain(error) ?? error);
     }
@@ -351,18 +376,22 @@ export function createIntake(options: IntakeOptions): Intake {
     isSnappy,
     origin,
     isPart,
+    isNeverDropped,
   }: RemoteWriteRequest): Promise<AppendResult> {
     const started = performance.now();
     try {
       const bytes = isSnappy ? snappySize(body) : body.length;
-      admit(encoding === 'remote-write-2' ? 4 * bytes : bytes); // its symbols are repeated in the rows
+      admit(encoding === 'remote-write-2' ? 4 * bytes : bytes, true); // its symbols are repeated in the rows
       const kind = remoteWriteKinds[encoding];
       const payload = remoteWritePayload(body, { arrivalMs: Date.now(), isSnappy });
       const bodyIdentity = () => requestIdentity(kind, body);
       // Samples that were too far ahead the first time may be valid now, and then the request is a new one.
       const identity = ({ rows }: AppendResult) => `${bodyIdentity()}:${rows}`;
       const logged = { signal: 'metrics', kind, payload, encoding, check: rejectedOf } as const;
-      return await takeRequest({ tenant, origin, isPart, ...logged, bytes, identity, bodyIdentity }, started);
+      return await takeRequest(
+        { tenant, origin, isPart, isNeverDropped, ...logged, bytes, identity, bodyIdentity },
+        started,
+      );
     } catch (error) {
       throw countedRefusal(error);
     }
@@ -372,15 +401,16 @@ export function createIntake(options: IntakeOptions): Intake {
     otlp: takeOtlp,
     remoteWrite: takeRemoteWrite,
     checkRate,
+    turns,
 
     checkRoom(tenant, bytes) {
-      checkRate(tenant, bytes);
-      checkMemory(bytes);
+      checkRate(tenant, bytes, 'metrics');
+      checkMemory(bytes, true);
     },
 
     async admitDivided(tenant, bytes, namespaceOf) {
       await tenants?.admit(tenant);
-      limits?.takeBytes(tenant, bytes, namespaceOf);
+      limits?.takeBytes(tenant, bytes, namespaceOf, 'metrics');
     },
 
     batch: createBatchIntake(options, {

@@ -6,7 +6,6 @@ import type { KeptCopies } from './copies/kept-copies.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
 import type { Progress } from './forward/progress.ts';
-import { namespaceCounter } from './limits/namespace-bytes.ts';
 
 const fsyncBuckets = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
@@ -24,7 +23,6 @@ export function acceptorMetrics(metrics: Metrics, arrow: ArrowMeterOptions = {})
     arrow: createArrowMeter(metrics, { service: 'acceptor' }, arrow),
     acceptedRows: counter('accepted_rows_total', 'Rows that were logged and acknowledged', ['table']),
     acceptedBytes: counter('accepted_bytes_total', 'Bytes of requests that were acknowledged', ['signal']),
-    countNamespaces: namespaceCounter(metrics),
     acceptedRequests: counter('accepted_requests_total', 'Requests that were acknowledged', ['signal']),
     rejectedItems: counter(
       'rejected_items_total',

@@ -1,11 +1,12 @@
 import { createProbe, diskProblem } from '@signaldb/runtime';
 import type { Log } from '@signaldb/wal';
+import type { Arrivals, Destination } from './arrivals.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import type { RefusalReason } from './refusal.ts';
 
 /** Records refused writes. The last one that the WAL caused shows whether it would accept the next write. */
 export interface RefusalRecord {
-  add(reason: RefusalReason): void;
+  add(reason: RefusalReason, destination?: Destination): void;
   /** The number of refused writes since the start, by reason. */
   readonly counts: ReadonlyMap<RefusalReason, number>;
   /** Why the WAL accepts no writes. Undefined if it does. */
@@ -14,6 +15,7 @@ export interface RefusalRecord {
 
 export function createRefusalRecord(o: {
   readonly log: Pick<Log, 'failure' | 'trimmedLsn'>;
+  readonly arrivals?: Pick<Arrivals, 'reject'>;
   readonly dataDir: string;
   readonly metrics: AcceptorMetrics;
 }): RefusalRecord {
@@ -24,7 +26,8 @@ export function createRefusalRecord(o: {
   const counts = new Map<RefusalReason, number>();
   return {
     counts,
-    add(reason) {
+    add(reason, destination) {
+      if (destination) o.arrivals?.reject(reason, destination);
       counts.set(reason, (counts.get(reason) ?? 0) + 1);
       if (reason === 'log_full' || reason === 'no_space') last = { reason, trimmedLsn: log.trimmedLsn };
       metrics.refused.inc({ reason });

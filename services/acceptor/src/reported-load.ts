@@ -1,6 +1,7 @@
 import type { Log } from '@signaldb/wal';
 import type { CopyGroup } from './copies/copy-group.ts';
 import { acknowledgedLsnFigure, committedLsnFigure, type LostRecords } from './copies/lost-records.ts';
+import type { FloodWatch } from './floods/flood-watch.ts';
 import type { Progress } from './forward/progress.ts';
 import type { Rejections } from './limits/rejections.ts';
 import type { RefusalRecord } from './refusal-record.ts';
@@ -10,7 +11,8 @@ export interface ReportedLoadOptions {
   readonly log: Log;
   readonly progress: Progress;
   readonly refusals: Pick<RefusalRecord, 'counts'>;
-  readonly rejections: Pick<Rejections, 'figures'>;
+  readonly rejections: Pick<Rejections, 'figures' | 'sourceFigures'>;
+  readonly floods: Pick<FloodWatch, 'figures'>;
   readonly copies:
     | { readonly group: Pick<CopyGroup, 'holders'>; readonly lostRecords: LostRecords['counts'] }
     | undefined;
@@ -53,7 +55,14 @@ export function reportedLoad(options: ReportedLoadOptions): () => Record<string,
       durable_lsn: log.durableLsn,
       wal_waiting_bytes: committedLsn >= log.durableLsn ? 0 : log.bytes,
       wal_oldest_age_seconds: ageSeconds,
-      ...Object.fromEntries([...refused, ...options.rejections.figures(), ...lacking, ...lost]),
+      ...Object.fromEntries([
+        ...refused,
+        ...options.floods.figures(),
+        ...options.rejections.sourceFigures(),
+        ...options.rejections.figures(),
+        ...lacking,
+        ...lost,
+      ]),
     };
   };
 }

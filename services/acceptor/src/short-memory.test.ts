@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
+import { callAction, recentArrivals } from '@signaldb/protocol';
 import { MemoryBudget } from '@signaldb/runtime';
 import { until } from '@signaldb/runtime/testing/until';
 import { createHarness } from './testing/harness.ts';
@@ -13,7 +14,10 @@ it('asks clients to retry while memory is short, and stores their requests after
   const harness = await createHarness('inproc', memory);
   try {
     const { writer } = await harness.startWriter();
-    const { otlp, otlpHttpPort } = await harness.start();
+    const { otlp, otlpHttpPort, flight } = await harness.start();
+    const shedSignals = async () =>
+      (await callAction(flight, recentArrivals, { tenant: 'default' }))[0]!.shed!.map(([signal]) => signal);
+    expect(await shedSignals()).toEqual([]);
     memory.guard.check();
     const refusal = await otlp.traces(['a']).catch((error) => error);
     expect(refusal).toMatchObject({
@@ -21,19 +25,26 @@ it('asks clients to retry while memory is short, and stores their requests after
       details: expect.stringContaining('memory.bytesMax'),
     });
     expect(String(refusal.metadata.get('grpc-status-details-bin')[0])).toContain('google.rpc.RetryInfo');
+    expect(await shedSignals()).toEqual(['traces']);
     const response = await otlp.http('/v1/traces', traceRequest(['b']).json, { 'content-type': 'application/json' });
     expect([response.status, response.headers.get('retry-after')]).toEqual([429, '1']);
+    const sendSamples = () =>
+      sendRemoteWrite(`http://127.0.0.1:${otlpHttpPort}`, [{ labels: ['__name__', 'up'], samples: [[1, 1]] }]);
+    // Metrics have a reserve.
+    expect((await sendSamples()).status).toBe(204);
+    usedBytes = 0.93 * 2 ** 30;
+    memory.guard.check();
     // Prometheus would drop its samples after a 429.
-    const samples = await sendRemoteWrite(`http://127.0.0.1:${otlpHttpPort}`, [
-      { labels: ['__name__', 'up'], samples: [[1, 1]] },
-    ]);
+    const samples = await sendSamples();
     expect([samples.status, samples.headers.get('retry-after')]).toEqual([503, '1']);
+    await otlp.http('/v1/logs', Buffer.from('{}'), { 'content-type': 'application/json' });
+    expect(await shedSignals()).toEqual(['traces', 'metrics', 'logs']);
 
     usedBytes /= 2;
     memory.guard.check();
     await otlp.traces(['c']);
-    await until(() => writer.rows.length > 0, 'the writer has rows');
-    expect(writer.rows).toHaveLength(1);
+    await until(() => writer.rows.length > 1, 'the writer has rows');
+    expect(writer.rows).toHaveLength(2);
   } finally {
     await harness.close();
   }

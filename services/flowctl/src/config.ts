@@ -45,7 +45,7 @@ export const flowctlConfig = defineConfig({
     .refine(isDate, 'must be a date like 2026-01-31')
     .optional()
     .describe(
-      "Confirms the date of the machine's clock, as YYYY-MM-DD. Only needed to start a control plane that stood still for more than a year",
+      "Confirms the date of the machine's clock, as YYYY-MM-DD. Only needed to start a control plane that stood still for 360 days or more",
     ),
   backupIntervalMs: z
     .number()

@@ -168,8 +168,10 @@ export const writerConfig = defineConfig({
     .number()
     .int()
     .min(1)
-    .default(10)
-    .describe('Number of snapshots of a table that never expire (the newest ones)'),
+    .optional()
+    .describe(
+      'Number of snapshots of a table that never expire (the newest ones). Default: 1 for traces, logs and metrics, and 10 for other tables',
+    ),
   deleteGraceMs: milliseconds()
     .default(3_600_000)
     .describe('How long files are kept after the last snapshot that uses them has expired'),

@@ -28,6 +28,7 @@ import { openHotFiles } from './files/hot-files.ts';
 import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
+import { backlogFigures, watchBacklog } from './maintenance/scheduling/backlog.ts';
 import { maintainerMetadata, maintainerOf } from './maintenance/scheduling/maintainer.ts';
 import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
@@ -70,7 +71,6 @@ export interface Writer {
   close(): Promise<void>;
 }
 
-const manifestCacheBytes = 32 * 2 ** 20;
 /** A separate writer with this budget maintains two tables at a time. */
 const secondJobBytesMin = 1.5 * 2 ** 30;
 /** A commit that takes longer than this no longer delays others. */
@@ -126,7 +126,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       'encoder',
       createEncoder({ workers: config.encoderThreads, sideFiles: signalSideFiles }),
     );
-    const reader = createManifestReader({ store, cacheBytesMax: Math.min(manifestCacheBytes, memory.bytesMax / 128) });
+    const reader = createManifestReader({ store, cacheBytesMax: memory.part('writer.manifests') });
     const keys = opened.add(
       'key indexes',
       new KeyIndexes({
@@ -190,6 +190,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     memory.track('writer.merging', { bytes: () => context.mergeMemory.used });
     memory.track('writer.recent-rows', { bytes: () => context.recentBatches.releasedBytes });
     const { heads } = context;
+    memory.track('writer.manifests', reader.memory);
     memory.track('writer.series', { bytes: () => heads.seriesBytes });
     memory.track('writer.samples', { bytes: () => heads.uncommitted.used });
     memory.track('writer.head', { bytes: () => heads.keptBytes, shrink: (bytes) => heads.shrink(bytes) });
@@ -210,6 +211,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       'maintenance',
       startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained, tablesAtOnce }),
     );
+    watchBacklog(metrics, maintenance.backlog);
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));
     let lostLogs: LostLogs | undefined;
     let handOver: HandOver | undefined;
@@ -234,6 +236,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const cluster = joinAsService({
       ...deps,
       arrow: context.metrics.arrow,
+      load: () => backlogFigures(maintenance.backlog()),
       logger,
       memory,
       clusterKey: access?.clusterKey,

@@ -20,7 +20,7 @@ export interface WriterMetrics {
 }
 
 /** Users can create any number of tables, so these share one label. */
-const labelOf = (table: string) => (signalTableOf(table) ? table : 'user');
+export const labelOf = (table: string): string => (signalTableOf(table) ? table : 'user');
 
 export function createWriterMetrics(metrics: Metrics, options: ArrowMeterOptions = {}): WriterMetrics {
   const arrow = createArrowMeter(metrics, { service: 'writer' }, options);

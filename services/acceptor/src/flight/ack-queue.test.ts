@@ -105,6 +105,32 @@ describe('an ack queue', () => {
     expect(await all(late)).toEqual(['1 memory', '1 disk', '1 disk']);
   });
 
+  it('tells each level in the order of LSNs, although tables and a repeated batch reach it in another', async () => {
+    const progress = createProgress(0);
+    const queue = createAckQueue({ progress });
+    const turn = () => new Promise((resolve) => setImmediate(resolve));
+    const acks: string[] = [];
+    const reading = (async () => {
+      for await (const ack of queue) if (!/memory|disk/.test(ack.durabilityLevel)) acks.push(text(ack));
+    })();
+    queue.track(2, Promise.resolve(), 'iceberg_committed', 'slow');
+    queue.track(3, Promise.resolve(), 'iceberg_committed', 'fast');
+    progress.raiseTable('fast', 'iceberg_committed', 3);
+    await turn();
+    expect(acks).toEqual([]);
+    progress.raiseTable('slow', 'object_storage', 2);
+    await turn();
+    expect(acks.splice(0)).toEqual(['2 object_storage', '3 object_storage']);
+    queue.track(1, Promise.resolve(), 'iceberg_committed', 'repeated');
+    queue.end();
+    progress.raiseTable('slow', 'iceberg_committed', 2);
+    await turn();
+    expect(acks).toEqual([]);
+    progress.raiseTable('repeated', 'iceberg_committed', 1);
+    await reading;
+    expect(acks).toEqual(['1 object_storage', '1 iceberg_committed', '2 iceberg_committed', '3 iceberg_committed']);
+  });
+
   it('fails with what the disk fails with', async () => {
     const queue = createAckQueue({ progress: createProgress(0) });
     queue.track(1, Promise.reject(new Error('disk full')), 'disk');

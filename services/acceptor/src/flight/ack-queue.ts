@@ -8,6 +8,8 @@ interface OpenBatch {
   readonly lsn: number;
   readonly tableUuid: string;
   readonly wanted: number;
+  /** Whether it has been acknowledged at the levels below those of the writer. */
+  isOnDisk: boolean;
 }
 
 /**
@@ -57,7 +59,7 @@ export function createAckQueue(options: AckQueueOptions): AckQueue {
   const unread = new Map<DurabilityLevel, number>();
   /** LSNs in ascending order, by the next level that they can reach. */
   const open: Record<WriterLevel, OpenBatch[]> = { object_storage: [], iceberg_committed: [] };
-  let undecided = 0; // The number of batches that aren't on disk yet.
+  let undecided = 0; // The number of batches that wait only for the disk or for copies.
   let isEnded = false;
   let isAborted = false;
   const failure = new AbortController();
@@ -89,28 +91,20 @@ export function createAckQueue(options: AckQueueOptions): AckQueue {
     return ack;
   }
 
-  const isReached = ({ tableUuid, lsn }: OpenBatch, level: WriterLevel) => lsn <= progress.reachedBy(tableUuid, level);
-
-  /** Acknowledges the levels that a batch has reached from `writerLevels[i]` on. Lets it wait for the next one. */
-  function raise(batch: OpenBatch, i: number): void {
-    const level = writerLevels[i];
-    if (level === undefined || batch.wanted < durabilityLevels.indexOf(level)) return;
-    if (!isReached(batch, level)) {
-      insert(open[level], batch);
-      return;
-    }
-    const refusal = progress.refusalOf(batch.tableUuid, batch.lsn);
-    push(batch.lsn, refusal === undefined ? level : 'disk', refusal);
-    if (refusal === undefined) raise(batch, i + 1);
-  }
-
-  /** The writer has made progress. */
+  /** A client takes an acknowledgement for all earlier batches too, so a batch waits for those of other tables. */
   function advance(): void {
     for (const [i, level] of writerLevels.entries()) {
-      const reached = open[level].filter((batch) => isReached(batch, level));
-      if (reached.length === 0) continue;
-      open[level] = open[level].filter((batch) => !isReached(batch, level));
-      for (const batch of reached) raise(batch, i);
+      const next = writerLevels[i + 1];
+      const end = open[level].findIndex(
+        ({ isOnDisk, tableUuid, lsn }) => !isOnDisk || lsn > progress.reachedBy(tableUuid, level),
+      );
+      const untilLsn = i === 0 ? Infinity : (open[writerLevels[i - 1]!][0]?.lsn ?? Infinity);
+      const reached = open[level].slice(0, end < 0 ? undefined : end).filter(({ lsn }) => lsn < untilLsn);
+      for (const batch of open[level].splice(0, reached.length)) {
+        const refusal = progress.refusalOf(batch.tableUuid, batch.lsn);
+        push(batch.lsn, refusal === undefined ? level : 'disk', refusal);
+        if (refusal === undefined && next && batch.wanted >= durabilityLevels.indexOf(next)) insert(open[next], batch);
+      }
     }
     changed.wake();
   }
@@ -131,19 +125,25 @@ export function createAckQueue(options: AckQueueOptions): AckQueue {
     track: (lsn, durable, wantedLevel, tableUuid = '') => {
       const wanted = durabilityLevels.indexOf(wantedLevel);
       push(lsn, 'memory');
-      if (wanted >= durabilityLevels.indexOf('object_storage')) progress.awaitTable(tableUuid, lsn);
+      const batch: OpenBatch = { lsn, tableUuid, wanted, isOnDisk: false };
+      const needsWriter = wanted >= durabilityLevels.indexOf('object_storage');
+      if (needsWriter) {
+        progress.awaitTable(tableUuid, lsn);
+        insert(open.object_storage, batch);
+      }
       if (wanted < durabilityLevels.indexOf('disk')) {
         durable.catch(fail);
         return;
       }
-      undecided++;
+      if (!needsWriter) undecided++;
       const decided = () => {
-        undecided--;
-        raise({ lsn, tableUuid, wanted }, 0);
-        changed.wake();
+        if (!needsWriter) undecided--;
+        batch.isOnDisk = true;
+        advance();
       };
       const lost = (error: unknown) => {
-        undecided--;
+        if (needsWriter) open.object_storage = open.object_storage.filter((other) => other !== batch);
+        else undecided--;
         fail(error);
       };
       durable.then(() => {

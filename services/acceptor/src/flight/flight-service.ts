@@ -130,14 +130,27 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
       actionHandler(describeTableAction, ({ name }, context) => describeTable(catalog, callTenant(context), name)),
       actionHandler(writeSamples, async (body, context) => {
         const { rejected } = await intake
-          .remoteWrite({ tenant: callTenant(context), encoding: 'remote-write-1', body, isSnappy: false })
+          .remoteWrite({
+            tenant: callTenant(context),
+            encoding: 'remote-write-1',
+            body,
+            isSnappy: false,
+            isNeverDropped: true,
+          })
           .catch((error) => Promise.reject(toGrpcError(error, 0)));
         if (rejected) throw new GrpcError(Status.INVALID_ARGUMENT, rejected.reason);
         return {};
       }),
       actionHandler(writeAuditRecords, async (body, context) => {
         await intake
-          .otlp({ tenant: callTenant(context), protocol: 'grpc', signal: 'logs', encoding: 'json', body })
+          .otlp({
+            tenant: callTenant(context),
+            protocol: 'grpc',
+            signal: 'logs',
+            encoding: 'json',
+            body,
+            isNeverDropped: true,
+          })
           .catch((error) => Promise.reject(toGrpcError(error, 0)));
         return {};
       }),

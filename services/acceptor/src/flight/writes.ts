@@ -1,9 +1,10 @@
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ArrowMeter } from '@signaldb/cluster';
 import { fitRows, MisfitError } from '@signaldb/fit-rows';
 import { type CallContext, decodingMsOf, type FlightDescriptor, type FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DurabilityLevel, type WriteAck, writeRequest } from '@signaldb/protocol';
+import { Task } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
 import type { AdmittedBatch, BatchKey } from '../batch-intake.ts';
 import type { CopyGroup } from '../copies/copy-group.ts';
@@ -62,12 +63,6 @@ const nothingWritten: WrittenBatch = { lsn: 0, durable: Promise.resolve(), table
 
 const pauseMs = 20;
 
-/**
- * How long a stream may take batches before other tasks get a turn. Thousands of small batches can be in memory already,
- * and reading them never waits by itself.
- */
-const turnMs = 5;
-
 const needsCluster =
   'requested_durability "replicated" needs copies of the write-ahead log on other acceptors: run SignalDB as a cluster with acceptor.copies above 0, or request "disk"';
 
@@ -119,12 +114,9 @@ export function createWriteStream(options: WritesOptions): WriteStream {
     let last = nothingWritten;
     const numbers = createBatchNumbers();
     const columns = new StreamColumns();
-    let turnEnds = performance.now() + turnMs;
+    const task = new Task(['surges', tenant, 'tables']);
     for await (const { descriptor, appMetadata, schema, batch } of messages) {
-      if (performance.now() > turnEnds) {
-        await nextTurn();
-        turnEnds = performance.now() + turnMs;
-      }
+      await task.pause();
       if (descriptor) {
         const table = tableOf(descriptor, tenant);
         target = { ...target, table: target.table ?? table };

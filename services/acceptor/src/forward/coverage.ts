@@ -66,6 +66,8 @@ export interface CoverageOptions {
   readonly copiedLsn?: () => number;
   /** Sends the waiting rows. */
   readonly flush: () => void;
+  /** Whether further requests wait to be decoded. */
+  readonly areRequestsWaiting?: () => boolean;
   /** How long a write waits for the writer before the WAL is reported as behind. */
   readonly writerWaitMsMax: number;
   readonly logger: Logger;
@@ -78,6 +80,8 @@ interface Waiter extends PromiseWithResolvers<void> {
 }
 
 const tickMs = 50;
+/** The share of its wait for the writer that a write may spend waiting for further requests. */
+const burstShare = 1 / 6;
 /** How long a write waits for the control plane, after it has waited for the writer. */
 const reportWaitMsMax = 3000;
 /** How often the number of rows at risk is reported while the WAL is behind. */
@@ -152,8 +156,12 @@ export function createCoverage(o: CoverageOptions): Coverage {
     });
   }
 
+  /** Requests are decoded one at a time. Those of a burst still share a batch, if that delays none of them much. */
+  const isSendDue = (): boolean =>
+    waiters.length > 0 && (!o.areRequestsWaiting?.() || now() - waiters[0]!.since >= o.writerWaitMsMax * burstShare);
+
   function send(): void {
-    if (sentLsn !== undefined || waiters.length === 0) return;
+    if (sentLsn !== undefined || !isSendDue()) return;
     sentLsn = o.nextLsn() - 1;
     setImmediate(o.flush); // Includes everything else that arrives in this turn of the event loop.
   }
@@ -241,7 +249,7 @@ export function createCoverage(o: CoverageOptions): Coverage {
       );
     }
     if (isAlone) mark ??= { lsn: o.nextLsn() - 1, at };
-    if (isAlone || waiters.length > 0) o.flush(); // The last check may have been before the stream was ready.
+    if (isAlone || isSendDue()) o.flush(); // The last check may have been before the stream was ready.
     if ((isAlone || isRecordStale) && at >= nextReportAt) reportNow();
     while (waiters[0] && at - waiters[0].since >= o.writerWaitMsMax + reportWaitMsMax)
       waiters.shift()!.reject(isolated());

@@ -1,6 +1,7 @@
 import type { ArrowMeter, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { SeriesMemory } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import { threadScheduler } from '@signaldb/runtime/scheduler';
 import type { Log, LogRecord } from '@signaldb/wal';
 import type { Admission } from '../admission.ts';
 import type { AcceptorConfig } from '../config.ts';
@@ -12,6 +13,7 @@ import type { BatchLimits, Cut, LiveBuffer } from './live-buffer.ts';
 import type { Progress } from './progress.ts';
 import { waitingForCopies } from './replay.ts';
 import { createUncommitted } from './uncommitted.ts';
+import type { WriterBacklog } from './writer-backlog.ts';
 
 /** The WAL, and its rows on their way to a writer. */
 export interface ForwardedLog {
@@ -52,6 +54,7 @@ export function openCoverage(
     nextLsn: () => log.nextLsn,
     copiedLsn,
     flush: () => live.flush(),
+    areRequestsWaiting: () => threadScheduler.isBusy,
     writerWaitMsMax: config.writerWaitMsMax,
     logger,
   });
@@ -65,6 +68,7 @@ export function forwardLog(
     readonly coverage: Coverage | undefined;
     readonly limits: BatchLimits;
     readonly metrics: AcceptorMetrics;
+    readonly backlog: WriterBacklog;
     readonly onSeriesMemory: (memory: SeriesMemory) => void;
   },
 ): Forwarder {
@@ -98,6 +102,7 @@ export function forwardLog(
     cutsAfter: (lsn, signal, isNumbered) =>
       countingWaits(cutsAfter(source, lsn, signal, isNumbered), metrics.arrow, signal),
     onSeriesMemory: parts.onSeriesMemory,
+    backlog: parts.backlog,
     onBreak: () => metrics.streamBreaks.inc(),
     onSent({ batches }) {
       metrics.sentBatches.inc(batches.length);

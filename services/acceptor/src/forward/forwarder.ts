@@ -20,6 +20,7 @@ import type { Coverage } from './coverage.ts';
 import type { Cut } from './live-buffer.ts';
 import type { Progress } from './progress.ts';
 import { watchForMove } from './rebalance.ts';
+import type { WriterBacklog } from './writer-backlog.ts';
 import { streamToWriter, type WriterStreamOptions } from './writer-stream.ts';
 
 export interface ForwarderOptions {
@@ -48,6 +49,7 @@ export interface ForwarderOptions {
   readonly onSent?: (cut: Cut) => void;
   readonly onSeriesMemory?: (memory: SeriesMemory) => void;
   readonly onBreak?: () => void;
+  readonly backlog?: WriterBacklog;
 }
 
 /** The writer that the WAL belongs to, and the epoch of this assignment. */
@@ -127,6 +129,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
           o.onBreak?.();
         }
         o.coverage?.disconnected();
+        o.backlog?.disconnected();
       }
       connected = false;
       if (isUnassigned && membership.registered) backoff.reset(); // Its leader may be changing.
@@ -245,6 +248,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       if (level !== 'memory') progress.raiseTable(tableUuid, level, lsn);
       return;
     }
+    o.backlog?.received(lsn);
     if (level === 'memory') {
       o.coverage?.received(lsn);
       if (!o.isLogLarge?.() || performance.now() - largeLogMs < largeLogIntervalMs) return;

@@ -4,11 +4,14 @@ import { ByteSampler } from './byte-sampler.ts';
 import { burstSeconds } from './token-bucket.ts';
 
 /** Further namespaces count as the one without a name. */
-const namespacesMax = 1000;
+const ratesMax = 3000;
 /** The time constant of a usual rate. */
 const usualMinutes = 60;
 
 type RateRecord = NonNullable<UsageRecord['rate']>;
+type Source = Pick<RateRecord, 'signal' | 'namespace'>;
+
+const keyOf = ({ signal = '', namespace }: Source): string => `${signal}/${namespace}`;
 
 interface Rate {
   /** A moving average of the bytes per second that were offered near the limit, whether accepted or not. */
@@ -19,7 +22,7 @@ interface Rate {
   sampled: number;
 }
 
-/** The recent and usual rates of one tenant's namespaces. */
+/** The recent and usual rates of one tenant's namespaces, for each signal. */
 export class NamespaceRates {
   readonly sampler = new ByteSampler();
   readonly #rates = new Map<string, Rate>();
@@ -30,32 +33,38 @@ export class NamespaceRates {
 
   /** Whether any request has had a namespace. */
   get hasNamespaces(): boolean {
-    return this.#rates.size > (this.#rates.has('') ? 1 : 0);
+    for (const key of this.#rates.keys()) if (!key.endsWith('/')) return true;
+    return false;
+  }
+
+  /** Whether the usual rates can matter. */
+  get isShared(): boolean {
+    return this.#rates.size > 1 || this.hasNamespaces;
   }
 
   /** Counts a request to this acceptor. */
   add(record: RateRecord, nowMs: number): void {
     this.merge(record, nowMs);
-    const { namespace, offered, sampled } = this.#unshared.get(record.namespace) ?? {
+    const { offered = 0, sampled = 0 } = this.#unshared.get(keyOf(record)) ?? {};
+    this.#unshared.set(keyOf(record), {
       ...record,
-      offered: 0,
-      sampled: 0,
-    };
-    this.#unshared.set(namespace, { namespace, offered: offered + record.offered, sampled: sampled + record.sampled });
+      offered: offered + record.offered,
+      sampled: sampled + record.sampled,
+    });
   }
 
   /** Counts requests to any acceptor. */
-  merge({ namespace, offered, sampled }: RateRecord, nowMs: number): void {
+  merge({ offered, sampled, ...source }: RateRecord, nowMs: number): void {
     this.#decay(nowMs);
-    const rate = this.#rateOf(namespace);
+    const rate = this.#rateOf(source);
     rate.recent += offered / burstSeconds;
     rate.sampled += sampled;
   }
 
-  /** Whether a namespace fits into the limit, together with all that have grown less. Call it only at the limit. */
-  fits(namespace: string, bytesPerSecond: number): boolean {
+  /** Whether a source fits into the limit, together with all that have grown less. Call it only at the limit. */
+  fits(source: Source, bytesPerSecond: number): boolean {
     this.#wasReached = true;
-    const own = this.#rateOf(namespace);
+    const own = this.#rateOf(source);
     let sum = 0;
     for (const { recent, usual } of this.#rates.values()) if (recent - usual <= own.recent - own.usual) sum += recent;
     return this.#rates.size > 1 && sum <= bytesPerSecond;
@@ -72,16 +81,17 @@ export class NamespaceRates {
   observe(nowMs: number): void {
     this.#decay(nowMs);
     const weight = this.#wasReached ? 0 : 1 / Math.min(++this.#minutes, usualMinutes);
-    for (const [namespace, rate] of this.#rates) {
+    for (const [key, rate] of this.#rates) {
       rate.usual += weight * (rate.sampled / 60 - rate.usual);
       rate.sampled = 0;
-      if (!this.#wasReached && rate.usual + rate.recent < 1) this.#rates.delete(namespace);
+      if (!this.#wasReached && rate.usual + rate.recent < 1) this.#rates.delete(key);
     }
     this.#wasReached = false;
   }
 
-  #rateOf(namespace: string): Rate {
-    const key = this.#rates.has(namespace) || this.#rates.size < namespacesMax ? namespace : '';
+  #rateOf(source: Source): Rate {
+    const hasRoom = this.#rates.size < ratesMax || this.#rates.has(keyOf(source));
+    const key = keyOf(hasRoom ? source : { ...source, namespace: '' });
     return this.#rates.get(key) ?? this.#rates.set(key, { recent: 0, usual: 0, sampled: 0 }).get(key)!;
   }
 

@@ -37,6 +37,6 @@ export function asRepeated(
 
 /** Adds the rows that a limit has rejected to the invalid items of a request. */
 export function withLimit(invalid: RejectedItems | undefined, rows: number, reason: string): RejectedItems | undefined {
-  if (rows === 0) return invalid;
+  if (rows <= 0) return invalid; // a new drop rule may leave less of a retry than the first attempt has stored
   return { count: rows + (invalid?.count ?? 0), reason: invalid ? `${reason}; ${invalid.reason}` : reason };
 }

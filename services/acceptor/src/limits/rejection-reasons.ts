@@ -20,6 +20,7 @@ interface ReasonsOptions {
 /** A request of which some entries are rejected: by the quota of their namespace, or else by `limit`. */
 interface CutRequest {
   readonly tenant: string;
+  readonly signal: string;
   readonly limit: CardinalityLimit;
   readonly series: RequestSeries;
   readonly rejected: readonly number[];
@@ -48,11 +49,12 @@ export class RejectionReasons {
   }
 
   /** Counts a request beyond `bytesPerSecond`, and returns the message. */
-  ofRate(tenant: string, namespace: string | undefined): string {
-    const { limitsOf, metrics } = this.#options;
+  ofRate(tenant: string, namespace = '', signal?: string): string {
+    const { limitsOf, metrics, rejections } = this.#options;
     const effect = namespace ? `, so requests${ofNamespace(namespace)} have to wait` : '';
     const reason = `the tenant "${tenant}" has exceeded its limit of ${limitsOf(tenant).bytesPerSecond} bytes per second (bytesPerSecond)${effect}. Retry later, send less, or ask the operator to raise the limit`;
     metrics.rejected.inc({ tenant, limit: 'bytesPerSecond' });
+    if (signal) rejections.addOf({ tenant, signal, namespace, name: '', limit: 'bytesPerSecond' }, 1);
     this.#log(tenant, 'bytesPerSecond', reason);
     return reason;
   }
@@ -63,7 +65,7 @@ export class RejectionReasons {
     const quotas = new Map(exceeded.map((quota) => [quota.namespace, quota]));
     const byCause = [...Map.groupBy(rejected, (entry) => quotas.get(series.namespaces[entry]!.name))];
     const causes = byCause.slice(0, namedQuotasMax).map(([quota, entries]) => ({
-      ...(quota ? this.#ofQuota(quota) : this.#ofCardinality({ ...request, rejected: entries })),
+      ...(quota ? this.#ofQuota(quota, request.signal) : this.#ofCardinality({ ...request, rejected: entries })),
       share: entries.length / rejected.length,
     }));
     return {
@@ -74,14 +76,17 @@ export class RejectionReasons {
     };
   }
 
-  #ofQuota({ tenant, namespace, limit }: Quota): Rejection {
-    const { limitsOf, metrics } = this.#options;
+  #ofQuota({ tenant, namespace, limit }: Quota, signal: string): Rejection {
+    const { limitsOf, metrics, rejections } = this.#options;
     const max = quotaOf(limitsOf(tenant), namespace, limit);
     const reason = `the namespace ${JSON.stringify(namespace)} of the tenant "${tenant}" has used up its quota of ${max ? `${max} ` : ''}bytes (${limit}), so its log lines and spans are rejected. Send less, or ask the operator to raise the quota`;
     this.#log(tenant, `namespaces.${namespace}.${limit}`, reason);
     return {
       reason,
-      countRejected: (rows) => metrics.overQuota.inc({ tenant, source_namespace: namespace, limit }, rows),
+      countRejected(rows) {
+        metrics.overQuota.inc({ tenant, source_namespace: namespace, limit }, rows);
+        rejections.addOf({ tenant, signal, namespace, name: '', limit: `namespaces.${limit}` }, rows);
+      },
     };
   }
 
@@ -91,7 +96,8 @@ export class RejectionReasons {
     if (max === undefined)
       return { reason: 'a limit has rejected this part of the request before', countRejected() {} };
     const { newLabels } = usage.cardinalityOf(tenant, limit);
-    if (newLabels.isEmpty) newLabels.add(series.labelsOf(spread(rejected)));
+    const sampled = series.labelsOf(spread(rejected));
+    newLabels.add(sampled);
     const noun = nouns[limit];
     const [only, ...others] = new Set(rejected.map((entry) => series.namespaces[entry]!.name));
     const whose = others.length === 0 ? ofNamespace(only) : '';
@@ -103,6 +109,7 @@ export class RejectionReasons {
       countRejected(rows) {
         metrics.rejected.inc({ tenant, limit }, rows);
         rejections.add(tenant, limit, rows, newLabels);
+        rejections.addSampled(tenant, limit, rows, sampled);
       },
     };
   }

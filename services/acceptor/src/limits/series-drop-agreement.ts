@@ -13,6 +13,7 @@ import {
 import { Cache } from '@signaldb/runtime/cache';
 import type { Log } from '@signaldb/wal';
 import { otlpKind } from '../wal/log-record.ts';
+import { identityIn } from './attempt-name.ts';
 
 /** For each pass over a request, the positions of the fields that it removes. */
 export type SeriesCut = ProposedCut['cut'];
@@ -40,7 +41,7 @@ const bytesMax = 8 << 20;
 const [spareShare, spareMin] = [0.05, 10_000];
 
 const whole: Vote = { cut: [], isLogged: false };
-const idOf = ({ tenant, key, earlier = '' }: RequestName): string => `${tenant} ${key} ${earlier}`;
+const idOf = ({ tenant, key, earlier = '' }: RequestName): string => `${tenant} ${identityIn(key)} ${earlier}`;
 const sizeOf = (cut: SeriesCut): number => cut.reduce((sum, { length }) => sum + length, 0);
 
 /** All acceptors prefer the same of two cuts: a logged one, and else the smaller one. */
@@ -54,7 +55,7 @@ export class SeriesDropAgreement {
   /** For the other acceptors. */
   readonly action: ActionHandler = actionHandler(agreeOnCut, async (proposed) => this.#consider(proposed));
   readonly #options: SeriesDropAgreementOptions;
-  readonly #cuts: Cache<SeriesCut>;
+  readonly #cuts: Cache<{ readonly key: string; readonly cut: SeriesCut }>;
   readonly #silent = new Cache<true>({ entriesMax: 1000, ageMsMax: silentMs });
   #spare = { points: 0, untilMs: Number.NEGATIVE_INFINITY };
 
@@ -74,7 +75,13 @@ export class SeriesDropAgreement {
 
   /** The cut that an acceptor has proposed for a request. */
   find(name: RequestName): SeriesCut | undefined {
-    return this.#cuts.get(idOf(name));
+    const known = this.#cuts.get(idOf(name));
+    return known?.key === name.key ? known.cut : undefined;
+  }
+
+  /** The `attemptName` under which a cut is known, unless a tenant's limit has cut the request before. */
+  attemptOf(tenant: string, identity: string): string | undefined {
+    return this.#cuts.peek(idOf({ tenant, key: identity }))?.key;
   }
 
   /** Returns the cut to apply, whatever this acceptor's limit says. Never rejects. */
@@ -93,7 +100,8 @@ export class SeriesDropAgreement {
 
   #consider(proposed: ProposedCut): Vote {
     const { tenant, key, earlier, cut } = proposed;
-    const logged = this.#options.log.findWrite({ kind: otlpKind('metrics', 'protobuf'), tenant, idempotencyKey: key });
+    const idempotencyKey = identityIn(key);
+    const logged = this.#options.log.findWrite({ kind: otlpKind('metrics', 'protobuf'), tenant, idempotencyKey });
     if (logged && logged.fingerprint?.split(':')[0] === earlier) return { cut: [], isLogged: true };
     const known = this.find(proposed);
     const offered = { cut, isLogged: false };
@@ -103,7 +111,7 @@ export class SeriesDropAgreement {
   }
 
   #keep(name: RequestName, cut: SeriesCut): void {
-    this.#cuts.set(idOf(name), cut, 256 + 8 * sizeOf(cut));
+    this.#cuts.set(idOf(name), { key: name.key, cut }, 256 + 8 * sizeOf(cut));
   }
 
   /** Undefined if the acceptor is silent. One of an earlier release has no vote of its own. */

@@ -57,11 +57,11 @@ it('names the cause in a metric, which it accepts beyond the limit', async () =>
   expect(await send(name, 1000)).toContain('were rejected');
 });
 
-it('rejects the namespace that has grown most, by every protocol', async () => {
+it('rejects only the metric that has exploded in its namespace, by every protocol', async () => {
   harness = await createHarness('sockets');
   const acceptor = await harness.start({ seriesMax: 100, writerWaitMsMax: 1 });
-  const remoteWrite = async (namespace: string, version: 1 | 2, length = 1) => {
-    const labelsOf = (i: number) => ({ __name__: `m${version}`, namespace, user: `${i}` });
+  const remoteWrite = async (namespace: string, version: 1 | 2, length = 1, name = 'm') => {
+    const labelsOf = (i: number) => ({ __name__: name, namespace, user: `${i}` });
     const sent = Array.from({ length }, (_, i): SentSeries => ({ labels: labelsOf(i), samples: [[Date.now(), 1]] }));
     return (await sendRemoteWrite(`http://127.0.0.1:${acceptor.otlpHttpPort}`, sent, version)).ok;
   };
@@ -78,6 +78,7 @@ it('rejects the namespace that has grown most, by every protocol', async () => {
   expect(await remoteWrite('shop', 1, 500)).toBe(false);
   expect(await byEach('bank')).toEqual([true, true, true]);
   expect(await byEach('shop')).toEqual([false, false, false]);
+  expect(await remoteWrite('shop', 1, 1, 'crash_loop')).toBe(true);
 });
 
 it('sends complete rows to a writer that does not ask for points', async () => {

@@ -1,8 +1,8 @@
 // Rejects the samples of new series beyond what the writers can hold: docs/design/series-limit.md.
 import { hash } from 'node:crypto';
 import type { Catalog } from '@signaldb/iceberg';
-import { labelsOfExcess, SeriesRegistry, withoutExcess } from '@signaldb/otlp-rows';
-import type { SeriesMemory } from '@signaldb/protocol';
+import { createSignalAppender, labelsOfExcess, SeriesRegistry, withoutExcess } from '@signaldb/otlp-rows';
+import { floodMetric, type SeriesMemory } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
 import { everyTick } from '@signaldb/runtime/async';
 import { type Rejections, rejectionsMetric } from './rejections.ts';
@@ -16,6 +16,8 @@ export interface SeriesLimit {
    * @param earlier what was decoded in place of the request, if a limit has cut it before
    */
   cut(request: LimitedRequest, excess: readonly number[], earlier: Remainder | undefined): Remainder;
+  /** The positions of a request's fields whose series aren't live. It decodes the request. @throws OtlpDecodeError */
+  notLive(request: LimitedRequest): ReadonlySet<number>;
   /** Takes the writer's latest report. */
   takeMemory(memory: SeriesMemory): void;
   close(): void;
@@ -40,7 +42,10 @@ const reliefIntervalMs = 3000;
 /** Starts to count live series, and to forget those that have stopped. */
 export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
   const { seriesMax, rejections, metrics, logger } = options;
-  const registry = new SeriesRegistry({ seriesMax, exemptMetric: rejectionsMetric });
+  const registry = new SeriesRegistry({
+    seriesMax,
+    exemptMetrics: [rejectionsMetric, floodMetric, 'signaldb_receiver_failing'],
+  });
   const gauge = (name: string, help: string, value: () => number) =>
     metrics.gauge({ name: `signaldb_acceptor_${name}`, help, collect: (g) => g.set(value()) });
   gauge('live_series', 'Series of metrics with a sample in the last 10 minutes', () => registry.live);
@@ -67,13 +72,22 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
 
   return {
     registry,
+    notLive({ tenant, payload, encoding }) {
+      const appender = createSignalAppender({ signal: 'metrics', isNumbered: true });
+      const positions = new Set(
+        appender.append(payload, encoding, { session: registry.openSession('probe'), tenant }).excess,
+      );
+      appender.rollback();
+      return positions;
+    },
     takeMemory(memory) {
       isShort = memory.isShort;
       if (options.followsMemory) registry.fullTenants = new Set(memory.fullTenants);
     },
     cut({ tenant, payload, encoding }, excess, earlier) {
       const sample = samples.get(tenant) ?? new LabelSample();
-      sample.add(labelsOfExcess(earlier?.payload ?? payload, encoding, spread(excess)));
+      const sampled = labelsOfExcess(earlier?.payload ?? payload, encoding, spread(excess));
+      sample.add(sampled);
       const tenantSeries = registry.liveOf(tenant);
       const cause = registry.isFull(tenant)
         ? `the labels of ${tenantSeries} live series fill their part of the memory`
@@ -92,6 +106,7 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
         countRejected(rows) {
           rejected.inc(rows);
           rejections.add(tenant, 'seriesMax', rows, sample);
+          rejections.addSampled(tenant, 'seriesMax', rows, sampled);
         },
       };
     },

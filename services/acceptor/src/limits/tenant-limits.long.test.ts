@@ -250,3 +250,19 @@ test('each cause of a cut is named, also to a retry after the quota was raised',
   await first.close();
   expect(await pushOf(await start(limitsWith('5MB')), mixed, now)).toMatchObject(outcome);
 });
+
+test.each([send, remoteWrite(2), otlpMetrics, otlpLogs, lokiPush])(
+  'live series and streams pass a first limit at any acceptor (%#)',
+  async (send) => {
+    const acceptors = [await start('defaults: {}', 'one'), await start('defaults: {}', 'two')];
+    for (const [i, acceptor] of acceptors.entries()) await send(acceptor, range(10 * i, 10 * i + 10), Date.now());
+    await writeFile(limitsFile, 'defaults: {activeSeries: 3, logStreams: 3}');
+    let next = 100;
+    for (const [i, acceptor] of acceptors.entries()) {
+      await until(async () => (await send(acceptor, [next++], Date.now())).rejected > 0, 'the limit is reached');
+      expect(await send(acceptor, [next - 1, ...range(10 * i, 10 * i + 10)], Date.now())).toMatchObject({
+        rejected: 1,
+      });
+    }
+  },
+);

@@ -1,7 +1,15 @@
 // Enforces the limits of tenants before a request reaches the WAL: docs/design/tenant-limits.md.
 import { hash } from 'node:crypto';
 import { pushScope, streamAttributes } from '@signaldb/loki-streams';
-import { type RemoteWriteEncoding, type RequestSeries, readScopes, readSeries, readStreams } from '@signaldb/otlp-rows';
+import {
+  liveSeconds,
+  type RemoteWriteEncoding,
+  type RequestSeries,
+  readScopes,
+  readSeries,
+  readStreams,
+  streamHashes,
+} from '@signaldb/otlp-rows';
 import {
   type ActionHandler,
   actionHandler,
@@ -16,6 +24,7 @@ import { Refusal } from '../refusal.ts';
 import { activeMinutes } from './active-set.ts';
 import { limitMetrics } from './limit-metrics.ts';
 import { type LimitsOf, readLimitsFile } from './limits-file.ts';
+import { LiveStreams } from './live-streams.ts';
 import { bytesByNamespace } from './namespace-bytes.ts';
 import type { Quota } from './namespace-quotas.ts';
 import { Peers, type PeersOptions } from './peers.ts';
@@ -31,6 +40,8 @@ export interface TenantLimitsOptions extends Omit<PeersOptions, 'usage'> {
   readonly repeatMsMax: number;
   readonly rejections: Rejections;
   readonly metrics: Metrics;
+  /** See `SeriesLimit.notLive`. By default, no series is live. */
+  readonly notLive?: (request: LimitedRequest) => ReadonlySet<number>;
 }
 
 export interface LimitedRequest {
@@ -38,7 +49,9 @@ export interface LimitedRequest {
   readonly signal: SignalName;
   readonly payload: Uint8Array;
   readonly encoding: 'protobuf' | RemoteWriteEncoding;
-  /** What a retry of the request has in common with it. */
+  /** Present if drop rules have removed some of its rows. */
+  readonly drop?: object;
+  /** Its `attemptName`. */
   bodyIdentity(): string;
 }
 
@@ -63,14 +76,15 @@ export interface Admission {
 
 export interface TenantLimits {
   /** @throws Refusal if the tenant has sent too many bytes, and the request isn't worth reading */
-  checkRate(tenant: string, bodyBytes: number): void;
+  checkRate(tenant: string, bodyBytes: number, signal?: SignalName): void;
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
-  takeBytes(tenant: string, bytes: number, namespaceOf?: () => string): void;
+  takeBytes(tenant: string, bytes: number, namespaceOf?: () => string, signal?: SignalName): void;
   /**
    * Counts a request against the tenant's rate limit, and admits its new series or log streams up to their limits.
    * @throws Refusal if the tenant has sent too many bytes; OtlpDecodeError
    */
   admit(request: LimitedRequest, bytes: number): Promise<Admission>;
+  readonly attemptOf: Usage['attemptOf'];
   /** The actions that other acceptors call. */
   readonly actions: readonly ActionHandler[];
   readonly metadata: Readonly<Record<string, string>>;
@@ -84,6 +98,9 @@ const streamLabels = { attributes: streamAttributes, allInScope: pushScope };
 /** Smaller requests are read even beyond the rate limit, because they may be the first of a quiet namespace. */
 const unreadBytesMin = 64 << 10;
 
+const rateRefusal = (reason: string, waitMs: number): Refusal =>
+  Object.assign(new Refusal('rate_limited', reason), { retryAfterMs: Math.min(waitMs, retryAfterMsMax) });
+
 /** @param isCounted whether the hashes of log streams are needed */
 function readEntries({ signal, payload, encoding }: LimitedRequest, isCounted: boolean): RequestSeries {
   if (signal === 'metrics') return readSeries(payload, encoding);
@@ -94,6 +111,7 @@ function readEntries({ signal, payload, encoding }: LimitedRequest, isCounted: b
 export async function openTenantLimits(options: TenantLimitsOptions): Promise<TenantLimits> {
   const { file, dataDir, repeatMsMax, logger } = options;
   let current = readLimitsFile(file);
+  let readAtMs = performance.now();
   const limitsOf: LimitsOf = (tenant) => current(tenant);
   const usage = new Usage({ limitsOf, repeatMsMax, nowMs: () => performance.now() });
   const metrics = limitMetrics(options.metrics, usage, limitsOf);
@@ -103,6 +121,7 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     paths: [file],
     read() {
       current = readLimitsFile(file);
+      readAtMs = performance.now();
       metrics.fileValid.set(1);
       logger.info({ file }, 'file of limits read');
     },
@@ -116,21 +135,20 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     saved.saveIfDue();
   };
   const reasons = new RejectionReasons({ ...options, metrics, usage, limitsOf });
+  const liveStreams = new LiveStreams();
   const expire = () => {
+    liveStreams.expire();
     usage.expire();
     reasons.logAgain();
   };
   const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(expire, 60_000).unref()];
 
   /** The entries whose series aren't active. Old samples, as those of an import, make no series active. */
-  function newEntries(cardinality: Cardinality, { hashes, newestMs, namespaces }: RequestSeries): number[] {
+  function newEntries(cardinality: Cardinality, { hashes, newestMs, sources }: RequestSeries): number[] {
     const [sinceMs, minute] = [Date.now() - activeMinutes * 60_000, usage.minute];
     const entries: number[] = [];
     for (let i = 0; i < newestMs.length; i++)
-      if (
-        newestMs[i]! >= sinceMs &&
-        !usage.renew(cardinality, hashes[2 * i]!, hashes[2 * i + 1]!, minute, namespaces[i]!.hash)
-      )
+      if (newestMs[i]! >= sinceMs && !usage.renew(cardinality, hashes[2 * i]!, hashes[2 * i + 1]!, minute, sources[i]))
         entries.push(i);
     return entries;
   }
@@ -143,28 +161,46 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     for (let from = 0; from < entries.length; from += chunkSeriesMax) {
       const chunk = entries.slice(from, from + chunkSeriesMax);
       const halves = new Int32Array(2 * chunk.length).map((_, i) => hashes[2 * chunk[i >> 1]! + (i & 1)]!);
-      const namespaces = Int32Array.from(chunk, (entry) => series.namespaces[entry]!.hash);
+      const sources = Int32Array.from(chunk, (entry) => series.sources[entry]!);
       const admitted = await peers.admit({
         tenant,
         limit,
         max,
         hashes: toBase64(halves),
-        namespaces: toBase64(namespaces),
+        namespaces: toBase64(sources),
       });
       chunk.forEach((entry, i) => {
-        if (admitted[i] === 1) usage.activate(cardinality, halves[2 * i]!, halves[2 * i + 1]!, namespaces[i]);
+        if (admitted[i] === 1) usage.activate(cardinality, halves[2 * i]!, halves[2 * i + 1]!, sources[i]);
         else rejected.push(entry);
       });
     }
     return rejected;
   }
 
+  /** Series are tracked only under a limit, so a new limit activates those that are live. Returns the other entries. */
+  function withoutLive(request: LimitedRequest, series: RequestSeries, of: Cardinality, entries: number[]): number[] {
+    const mayBeNew = performance.now() - readAtMs < 1000 * liveSeconds;
+    if (!mayBeNew || entries.length === 0) return entries;
+    const { hashes, sources, starts } = series;
+    const notLive = request.signal === 'metrics' ? options.notLive?.(request) : undefined;
+    const isLive = (i: number): boolean =>
+      notLive ? !notLive.has(starts[i]!) : liveStreams.has(request.tenant, hashes[2 * i]!);
+    for (const i of entries) if (isLive(i)) usage.activate(of, hashes[2 * i]!, hashes[2 * i + 1]!, sources[i]);
+    return entries.filter((entry) => !isLive(entry));
+  }
+
   /** Decides on the new series of a request, apart from the entries that are `skipped`. Returns the rejected entries. */
-  async function rejectedSeries(series: RequestSeries, of: Cardinality, max: number, skipped: ReadonlySet<number>) {
+  async function rejectedSeries(
+    request: LimitedRequest,
+    series: RequestSeries,
+    of: Cardinality,
+    max: number,
+    skipped: ReadonlySet<number>,
+  ) {
     const entries = newEntries(of, series).filter((entry) => !skipped.has(entry));
-    const rejected = await admit(of, max, series, entries);
-    if (entries.length > 0 && (rejected.length > 0 || of.active.size > max - sampleSize))
-      of.newLabels.add(series.labelsOf(spread(rejected.length > 0 ? rejected : entries)));
+    const rejected = withoutLive(request, series, of, await admit(of, max, series, entries));
+    if (entries.length > 0 && rejected.length === 0 && of.active.size > max - sampleSize)
+      of.newLabels.add(series.labelsOf(spread(entries)));
     return { rejected, hasNew: entries.length > 0 };
   }
 
@@ -175,13 +211,15 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     const overQuota = names.size > 0 ? series.namespaces.flatMap(({ name }, i) => (names.has(name) ? i : [])) : [];
     const { limit, max } = cardinalityLimitOf(request);
     const found = max
-      ? await rejectedSeries(series, usage.cardinalityOf(tenant, limit), max, new Set(overQuota))
+      ? await rejectedSeries(request, series, usage.cardinalityOf(tenant, limit), max, new Set(overQuota))
       : undefined;
     const rejected = found ? [...overQuota, ...found.rejected].sort((a, b) => a - b) : overQuota;
     if (rejected.length === series.namespaces.length) return rejected;
-    if (rejected.length > 0) usage.notePartial(tenant, request.bodyIdentity(), rejected, exceeded);
+    // Otherwise a retry after the end of a drop rule could be cut, and so differ from this attempt.
+    const isPartial = rejected.length > 0 || request.drop !== undefined;
+    if (isPartial) usage.notePartial(tenant, request.bodyIdentity(), rejected, exceeded);
     // Before anything is logged, so that a retry at another acceptor gets the same decision.
-    if (rejected.length > 0 || found?.hasNew) await peers.share();
+    if (isPartial || found?.hasNew) await peers.share();
     return rejected;
   }
 
@@ -190,17 +228,12 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     return { limit, max: signal === 'logs' || signal === 'metrics' ? limitsOf(tenant)[limit] : undefined };
   }
 
-  function takeBytes(tenant: string, bytes: number, namespaceOf?: () => string): void {
+  function takeBytes(tenant: string, bytes: number, namespaceOf?: () => string, signal?: SignalName): void {
     const { bytesPerSecond } = limitsOf(tenant);
     if (bytesPerSecond === undefined) return;
-    const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond, namespaceOf);
-    if (waitMs === 0) {
-      metrics.bytes.inc({ tenant }, bytes);
-      return;
-    }
-    const refusal = new Refusal('rate_limited', reasons.ofRate(tenant, namespaceOf?.()));
-    refusal.retryAfterMs = Math.min(waitMs, retryAfterMsMax);
-    throw refusal;
+    const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond, namespaceOf, signal);
+    if (waitMs > 0) throw rateRefusal(reasons.ofRate(tenant, namespaceOf?.(), signal), waitMs);
+    metrics.bytes.inc({ tenant }, bytes);
   }
 
   /** Quotas come first, so that what they reject takes nothing of the tenant's limits. */
@@ -219,7 +252,8 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     for (const { namespace } of exceeded) sizes.delete(namespace);
     const keptBytes = exceeded.length === 0 ? bytes : [...sizes.values()].reduce((sum, size) => sum + size, 0);
     const largest = (): string => (hasQuotas ? [...sizes] : bytesByNamespace(read(), bytes))[0]?.[0] ?? '';
-    if (keptBytes > 0) takeBytes(tenant, keptBytes, largest);
+    if (keptBytes > 0) takeBytes(tenant, keptBytes, largest, signal);
+    if (signal === 'logs' && !isCounted) liveStreams.add(tenant, streamHashes(request.payload, streamLabels));
     if (!hasQuotas && !isCounted) return {};
 
     const series = read();
@@ -229,18 +263,26 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       usage.revision += sizes.size;
     };
     if (rejected.length === 0) return { onStored };
-    const rejection = reasons.ofCut({ tenant, limit: cardinalityLimitOf(request).limit, series, rejected, exceeded });
+    const rejection = reasons.ofCut({
+      tenant,
+      signal,
+      limit: cardinalityLimitOf(request).limit,
+      series,
+      rejected,
+      exceeded,
+    });
     const digest = hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16);
     return { onStored, remainder: { ...rejection, payload: series.without(rejected), digest } };
   }
 
   return {
-    checkRate(tenant, bodyBytes) {
-      // A name that never becomes a tenant must leave nothing behind.
-      if (bodyBytes >= unreadBytesMin && usage.sendsWithoutNamespaces(tenant)) takeBytes(tenant, 0);
+    checkRate(tenant, bodyBytes, signal) {
+      const waitMs = bodyBytes >= unreadBytesMin ? usage.waitMsOfUnread(tenant, bodyBytes, signal) : 0;
+      if (waitMs > 0) throw rateRefusal(reasons.ofRate(tenant, '', signal), waitMs);
     },
     takeBytes,
     admit: admitRequest,
+    attemptOf: (tenant, identity) => usage.attemptOf(tenant, identity),
 
     actions: [
       actionHandler(admitSeries, async (request) => ({ admitted: toBase64(usage.admit(request)) })),

@@ -78,7 +78,7 @@ test('at the limit of series, namespaces that have not caused it keep bounded ro
   let next = 0;
   const admit = (usage: Usage, count: number, namespaceOf: (i: number) => number) => {
     const hashes = toBase64(new Int32Array(2 * count).map(() => ++next));
-    const namespaces = toBase64(new Int32Array(count).map((_, i) => namespaceOf(i)));
+    const namespaces = toBase64(new Int32Array(count).map((_, i) => namespaceOf(i) << 16));
     return usage.admit({ tenant: 'a', limit: 'activeSeries', max: 100, hashes, namespaces }).filter(Boolean).length;
   };
   expect([admit(one, 30, () => 1), admit(one, 500, () => 2)]).toEqual([30, 70]);
@@ -98,4 +98,16 @@ test('a daily quota is shared, survives a restart and refills', () => {
   expect([fits(100), fits(101)]).toEqual(['true,true', 'false,false']);
   clock.ms = 3_600_000;
   expect([fits(200), fits(201)]).toEqual(['true,true', 'false,false']);
+});
+
+test.each(['shop', ''])('a flood of lines leaves the samples of its namespace %j their bytes', (namespace) => {
+  const { clock, one, two } = setUp();
+  const accepted = { logs: 0, metrics: 0 };
+  for (; clock.ms < 100_000; clock.ms += 1000) {
+    if (one.takeBytes('a', 1000, 100, () => namespace, 'logs') === 0) accepted.logs++;
+    two.merge(one.takeUnshared());
+    if (two.takeBytes('a', 20, 100, () => namespace, 'metrics') === 0) accepted.metrics++;
+    one.merge(two.takeUnshared());
+  }
+  expect(accepted).toEqual({ logs: 9, metrics: 100 });
 });

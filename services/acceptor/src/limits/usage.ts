@@ -1,14 +1,13 @@
 import type { AdmitRequest, CardinalityLimit, UsageRecord } from '@signaldb/protocol';
 import { Cache } from '@signaldb/runtime/cache';
 import { ActiveSet, renewalMinutes } from './active-set.ts';
+import { identityIn } from './attempt-name.ts';
 import type { LimitsOf } from './limits-file.ts';
 import { NamespaceQuotas, type Quota } from './namespace-quotas.ts';
 import { NamespaceRates } from './namespace-rates.ts';
 import { burstSeconds, TokenBucket } from './token-bucket.ts';
 import { LabelSample } from './worst-label.ts';
 
-/** With the room that namespaces keep at a limit of series, a tenant has at most this many times the limit. */
-const ceiling = 1.3;
 /** The series in one message. An action takes 1 MiB. */
 export const chunkSeriesMax = 20_000;
 /** The memory for remembering which parts of requests were rejected. */
@@ -87,22 +86,33 @@ export class Usage {
    * Counts a request and returns 0, or returns the milliseconds until the tenant may send again.
    * @param namespaceOf returns the namespace with most of its bytes. Far from the limit, it is called only for a sample
    */
-  takeBytes(tenant: string, bytes: number, bytesPerSecond: number, namespaceOf = (): string => ''): number {
+  takeBytes(
+    tenant: string,
+    bytes: number,
+    bytesPerSecond: number,
+    namespaceOf = (): string => '',
+    signal = '',
+  ): number {
     const { bucket, namespaces } = this.#rateOf(tenant, bytesPerSecond);
     const offered = bucket.bytes - bytes < bucket.capacity / 2 ? bytes : 0;
     const sampled = namespaces.sampler.weigh(bytes, bytesPerSecond);
     const namespace = offered + sampled > 0 ? namespaceOf() : '';
-    if (offered + sampled > 0) namespaces.add({ namespace, offered, sampled }, this.#nowMs());
-    if (bucket.bytes < 0 && !namespaces.fits(namespace, bytesPerSecond))
+    if (offered + sampled > 0) namespaces.add({ signal, namespace, offered, sampled }, this.#nowMs());
+    if (bucket.bytes < 0 && !namespaces.fits({ signal, namespace }, bytesPerSecond))
       return Math.ceil((-1000 * bucket.bytes) / bytesPerSecond);
     bucket.bytes -= bytes;
     this.#unsharedBytes.set(tenant, (this.#unsharedBytes.get(tenant) ?? 0) + bytes);
     return 0;
   }
 
-  /** Whether bytes of the tenant were counted lately, and none of them had a namespace. */
-  sendsWithoutNamespaces(tenant: string): boolean {
-    return this.#rates.get(tenant)?.namespaces.hasNamespaces === false;
+  /** How long a request has to wait, if that is known without reading it: none of the tenant's has had a namespace. */
+  waitMsOfUnread(tenant: string, bytes: number, signal = ''): number {
+    const { bytesPerSecond } = this.#limitsOf(tenant);
+    // A name that never becomes a tenant must leave nothing behind.
+    if (!bytesPerSecond || this.#rates.get(tenant)?.namespaces.hasNamespaces !== false) return 0;
+    const { bucket, namespaces } = this.#rateOf(tenant, bytesPerSecond);
+    const fits = bucket.bytes >= 0 || namespaces.fits({ signal, namespace: '' }, bytesPerSecond - bytes / burstSeconds);
+    return fits ? 0 : Math.ceil((-1000 * bucket.bytes) / bytesPerSecond);
   }
 
   #rateOf(tenant: string, bytesPerSecond: number): Rate {
@@ -122,46 +132,49 @@ export class Usage {
   }
 
   /** Whether a series is active. If so, it stays active. */
-  renew(cardinality: Cardinality, first: number, second: number, nowMinute: number, namespace = 0): boolean {
+  renew(cardinality: Cardinality, first: number, second: number, nowMinute: number, source = 0): boolean {
     const minute = cardinality.active.minuteOf(first, second);
-    if (minute !== undefined && nowMinute - minute >= renewalMinutes)
-      this.activate(cardinality, first, second, namespace);
+    if (minute !== undefined && nowMinute - minute >= renewalMinutes) this.activate(cardinality, first, second, source);
     return minute !== undefined;
   }
 
   /** Makes a series active, here and at the other acceptors. */
-  activate(cardinality: Cardinality, first: number, second: number, namespace = 0): void {
-    cardinality.active.put(first, second, this.minute, namespace);
+  activate(cardinality: Cardinality, first: number, second: number, source = 0): void {
+    cardinality.active.adopt(first, second, this.minute, source);
     const unshared = this.#unsharedSeries.get(cardinality) ?? { entries: [], namespaces: [] };
     unshared.entries.push(first, second, 0);
-    unshared.namespaces.push(namespace);
+    unshared.namespaces.push(source);
     this.#unsharedSeries.set(cardinality, unshared);
     this.revision++;
   }
 
   /**
-   * Gives the free room to new series, in their order. At the limit, the namespaces that haven't caused it keep some.
+   * Gives the free room to new series, in their order. At the limit, the sources that haven't caused it keep some.
    * Returns a byte for each series, which is 1 if it is active.
    */
   admit({ tenant, limit, max, hashes, namespaces = '' }: AdmitRequest): Uint8Array {
     const { active } = this.cardinalityOf(tenant, limit);
     const [halves, minute] = [integersOf(hashes), this.minute];
     const ofSeries = integersOf(namespaces);
-    const hasRoom = (namespace: number): boolean =>
-      active.size < max || (active.shares.hasRoom(namespace, max) && active.size < ceiling * max);
+    const hasRoom = (source: number): boolean => active.size < max || active.shares.hasRoom(source, max, max);
     return new Uint8Array(halves.length >> 1).map((_, i) => {
       const [first, second] = [halves[2 * i]!, halves[2 * i + 1]!];
-      const namespace = ofSeries[i] ?? 0;
-      if (active.minuteOf(first, second) === undefined && !hasRoom(namespace)) return 0;
-      active.put(first, second, minute, namespace);
+      const source = ofSeries[i] ?? 0;
+      if (active.minuteOf(first, second) === undefined && !hasRoom(source)) return 0;
+      active.put(first, second, minute, source);
       return 1;
     });
   }
 
+  /** The `attemptName` under which a decision on a request is known. */
+  attemptOf(tenant: string, identity: string): string | undefined {
+    return this.#partials.peek(`${tenant}/${identity}`)?.partial.request;
+  }
+
   /** What was rejected when a request was stored in part, or undefined if that isn't known. */
   rejectedOf(tenant: string, request: () => string): { entries: number[]; quotas: Quota[] } | undefined {
-    const known = this.#partials.size > 0 && this.#partials.get(`${tenant}/${request()}`);
-    if (!known) return undefined;
+    const known = this.#partials.size > 0 && this.#partials.get(`${tenant}/${identityIn(request())}`);
+    if (!known || known.partial.request !== request()) return undefined;
     const bits = Buffer.from(known.partial.rejected, 'base64');
     const entries = Array.from({ length: 8 * bits.length }, (_, i) => i).filter((i) => (bits[i >> 3]! >> (i & 7)) & 1);
     return { entries, quotas: known.partial.quotas?.map((quota) => ({ tenant, ...quota })) ?? [] };
@@ -170,7 +183,7 @@ export class Usage {
   /** @param rejected in ascending order */
   notePartial(tenant: string, request: string, rejected: readonly number[], exceeded: readonly Quota[]): void {
     const quotas = exceeded.slice(0, namedQuotasMax).map(({ namespace, limit }) => ({ namespace, limit }));
-    const bits = new Uint8Array((rejected.at(-1)! >> 3) + 1);
+    const bits = new Uint8Array(((rejected.at(-1) ?? 0) >> 3) + 1);
     for (const entry of rejected) bits[entry >> 3]! |= 1 << (entry & 7);
     const record = { tenant, partial: { request, rejected: toBase64(bits), quotas } };
     this.merge([record]);
@@ -184,14 +197,15 @@ export class Usage {
       if (bytes && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).bucket.bytes -= bytes;
       if (rate && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).namespaces.merge(rate, this.#nowMs());
       if (quota) this.quotas.merge(tenant, quota);
-      if (partial) this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial }, sizeOf(partial) + 300);
+      if (partial)
+        this.#partials.set(`${tenant}/${identityIn(partial.request)}`, { tenant, partial }, sizeOf(partial) + 300);
       if (partial || active || quota) this.revision++;
       if (!active) continue;
       const set = this.cardinalityOf(tenant, active.limit).active;
       const [entries, minute] = [integersOf(active.entries), this.minute];
       const namespaces = integersOf(active.namespaces ?? '');
       for (let at = 0; at + 3 <= entries.length; at += 3)
-        set.put(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!, namespaces[at / 3] ?? 0);
+        set.adopt(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!, namespaces[at / 3] ?? 0);
     }
   }
 
@@ -215,8 +229,8 @@ export class Usage {
   /** Everything but the bytes per second: for a new acceptor, or for the next run of this one. */
   *all(): Generator<UsageRecord> {
     for (const cardinality of [...this.cardinalities])
-      for (const { entries, namespaces } of cardinality.active.chunks(this.minute, chunkSeriesMax))
-        yield activeRecord(cardinality, entries, namespaces);
+      for (const { entries, sources } of cardinality.active.chunks(this.minute, chunkSeriesMax))
+        yield activeRecord(cardinality, entries, sources);
     yield* this.quotas.all();
     yield* [...this.#partials.values()];
   }
@@ -226,14 +240,14 @@ export class Usage {
     for (const [key, { active }] of this.#cardinalities) {
       const before = active.size;
       active.expire(this.minute);
-      active.shares.observe(this.#nowMs());
+      active.shares.observe();
       this.revision += before - active.size;
       if (before === 0) this.#cardinalities.delete(key);
     }
     for (const [tenant, { namespaces }] of this.#rates) {
       const max = this.#limitsOf(tenant).bytesPerSecond;
       namespaces.observe(this.#nowMs());
-      if (!max || (this.#rateOf(tenant, max).bucket.isFull && !namespaces.hasNamespaces)) this.#rates.delete(tenant);
+      if (!max || (this.#rateOf(tenant, max).bucket.isFull && !namespaces.isShared)) this.#rates.delete(tenant);
     }
   }
 }

@@ -1,29 +1,30 @@
-import type { LabelPairs } from '@signaldb/otlp-rows';
+import type { LabelPairs, SampledSeries } from '@signaldb/otlp-rows';
 
 /** The number of series that are compared. */
 export const sampleSize = 64;
 const labelsMax = 64;
 
+/** The number of distinct values of each label, the greatest first. */
+export function valueCountsOf(series: readonly LabelPairs[]): [label: string, values: number][] {
+  const values = new Map<string, Set<string>>();
+  for (const [name, value] of series.flat()) values.set(name, (values.get(name) ?? new Set()).add(value));
+  // Among equals, the metric's name is the least likely cause.
+  const rank = ([name, count]: [string, number]): number => count - (name === '__name__' ? 0.5 : 0);
+  return Array.from(values, ([name, { size }]): [string, number] => [name, size]).sort((a, b) => rank(b) - rank(a));
+}
+
 /** The labels of a tenant's latest new series. They are kept across requests, because a request may have only one. */
 export class LabelSample {
   #series: LabelPairs[] = [];
 
-  get isEmpty(): boolean {
-    return this.#series.length === 0;
-  }
-
-  add(series: readonly LabelPairs[]): void {
-    this.#series = [...this.#series, ...series.map((labels) => labels.slice(0, labelsMax))].slice(-sampleSize);
+  add(series: readonly SampledSeries[]): void {
+    this.#series = [...this.#series, ...series.map(({ labels }) => labels.slice(0, labelsMax))].slice(-sampleSize);
   }
 
   /** The label with the most distinct values, which is the likeliest cause of the new series. */
   #worst(): { worst: string | undefined; valueCount: number } {
-    const values = new Map<string, Set<string>>();
-    for (const [name, value] of this.#series.flat()) values.set(name, (values.get(name) ?? new Set()).add(value));
-    // Among equals, the metric's name is the least likely cause.
-    const rank = (name: string) => values.get(name)!.size - (name === '__name__' ? 0.5 : 0);
-    const [worst] = [...values.keys()].sort((a, b) => rank(b) - rank(a));
-    return { worst, valueCount: worst === undefined ? 0 : values.get(worst)!.size };
+    const [worst, valueCount = 0] = valueCountsOf(this.#series)[0] ?? [];
+    return { worst, valueCount };
   }
 
   /** The name of that label, and of the metric that has it most often. Either may be empty. */
@@ -48,8 +49,8 @@ export class LabelSample {
 }
 
 /** Takes a sample of entries. Its places are irregular, because the series of a request often follow a pattern. */
-export function spread(entries: readonly number[]): readonly number[] {
-  if (entries.length <= sampleSize) return entries;
+export function spread(entries: readonly number[], size = sampleSize): readonly number[] {
+  if (entries.length <= size) return entries;
   const goldenRatio = (Math.sqrt(5) - 1) / 2;
-  return Array.from({ length: sampleSize }, (_, i) => entries[Math.floor(((i * goldenRatio) % 1) * entries.length)]!);
+  return Array.from({ length: size }, (_, i) => entries[Math.floor(((i * goldenRatio) % 1) * entries.length)]!);
 }

@@ -17,6 +17,8 @@ export interface BodyInfo {
   readonly encoding: BodyEncoding;
   /** The tenant that sends the body. */
   readonly tenant: string;
+  /** Each of a tenant's signals has its own share of the memory, and its own turns. */
+  readonly signal: string;
 }
 
 /** `snappy` is its block format. */
@@ -39,6 +41,10 @@ export function bodyEncodingOf(
     { 'accept-encoding': known.join(', ') },
   );
 }
+
+/** A low estimate of a body's size when it is decompressed. 0 if the request doesn't say. */
+export const expectedBytesOf = ({ headers }: IncomingMessage, encoding: BodyEncoding): number =>
+  Number(headers['content-length'] ?? 0) * (encoding === 'identity' ? 1 : 3);
 
 /** Reads request bodies. There is a size limit for each body and one for all of them together. */
 export interface BodyReader {
@@ -100,7 +106,8 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
   }
 
   return {
-    async read(request, { encoding, tenant }, use) {
+    async read(request, { encoding, ...sender }, use) {
+      const tenant = `${sender.tenant}/${sender.signal}`;
       try {
         return await readBody(request, { memory, bytesMax: requestBytesMax, limitName, tenant }, async (raw, held) => {
           if (encoding === 'identity') return use(raw);

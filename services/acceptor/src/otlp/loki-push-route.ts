@@ -26,9 +26,11 @@ export function lokiPushRoute(intake: SignalIntake, requestBytesMax: number): Pu
       // Protobuf is always a snappy block, whether the header says so or not. Another compression lies on top of it.
       const encoding = named === 'identity' && type.endsWith('protobuf') ? 'snappy' : named;
       return {
+        signal: 'logs',
         encoding,
-        async write(tenant, sent) {
-          intake.checkRate(tenant, sent.length);
+        async write(tenant, sent, isGone) {
+          intake.checkRate(tenant, sent.length, 'logs');
+          await intake.turns.wait({ tenant, signal: 'logs', origin: source?.origin, bytes: sent.length }, isGone);
           const { otlp, rejected } = pushToOtlp(
             format === 'json' || encoding === 'snappy' ? sent : uncompress(sent),
             format,

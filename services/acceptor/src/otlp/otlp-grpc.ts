@@ -1,8 +1,10 @@
 import { type Access, tenantInHeader } from '@signaldb/access';
 import type { GrpcServer, ServerCall } from '@signaldb/grpc';
-import { sourceOf } from '@signaldb/http-writes';
+import { type RequestSource, sourceOf } from '@signaldb/http-writes';
 import { encodeExportResponse } from '@signaldb/otlp';
+import { Cache } from '@signaldb/runtime/cache';
 import { signalNames, signals } from '@signaldb/tables';
+import type { Destination } from '../arrivals.ts';
 import type { SignalIntake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError } from '../refusal.ts';
 import { senderTenant } from '../tenant.ts';
@@ -12,8 +14,11 @@ export interface OtlpGrpcOptions {
   readonly intake: SignalIntake;
   readonly access: Access;
   readonly retryAfterMs: number;
-  readonly onRefused: (reason: RefusalReason) => void;
+  readonly onRefused: (reason: RefusalReason, destination?: Destination) => void;
 }
+
+const sourceOfCall = (call: ServerCall): RequestSource =>
+  sourceOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
 
 /**
  * Serves OTLP's gRPC services. Senders are authenticated by their headers before anything else of a request is read.
@@ -25,8 +30,8 @@ export function addOtlpServices(
 ): void {
   const tenants = new WeakMap<ServerCall, string>();
   const bursts = new Bursts();
-  const refused = (error: unknown) => {
-    if (error instanceof Refusal) onRefused(error.reason);
+  const refused = (error: unknown, destination?: Destination) => {
+    if (error instanceof Refusal) onRefused(error.reason, destination);
     return toGrpcError(error, retryAfterMs);
   };
   const admit = async (call: ServerCall) => {
@@ -34,13 +39,24 @@ export function addOtlpServices(
       const { metadata, peerCertificate } = call;
       const tenant = await senderTenant(access, metadata, tenantInHeader(metadata), peerCertificate, call);
       tenants.set(call, tenant);
-      call.setTenant(tenant);
+      // Each signal has its own share of the requests' memory.
+      call.setTenant(`${tenant}${call.path}`);
     } catch (error) {
       throw refused(error);
     }
   };
   for (const signal of signalNames) {
     const { service } = signals[signal];
+    /** Headers don't tell a request's size, so that of the connection's last one stands for it. */
+    const lastBytes = new Cache<number>({ entriesMax: 10_000 });
+    const shed = (call: ServerCall): void => {
+      const bytes = lastBytes.get(call.peer);
+      try {
+        if (bytes) intake.turns.check({ signal, bytes, tenant: tenants.get(call)!, origin: sourceOfCall(call).origin });
+      } catch (error) {
+        throw refused(error, { tenant: tenants.get(call)!, signal });
+      }
+    };
     const definition = {
       export: {
         path: service.grpcPath,
@@ -54,15 +70,22 @@ export function addOtlpServices(
       export: async (body: Buffer, call: ServerCall) => {
         try {
           const tenant = tenants.get(call)!;
-          const source = sourceOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
-          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, ...source });
+          const source = sourceOfCall(call);
+          lastBytes.set(call.peer, body.length);
+          const write = async () => {
+            await intake.turns.wait(
+              { tenant, signal, origin: source.origin, bytes: body.length },
+              () => call.signal.aborted,
+            );
+            return intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, ...source });
+          };
           const { rejected } = await bursts.serve(call.peer, body.length, write);
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {
-          throw refused(error);
+          throw refused(error, { tenant: tenants.get(call)!, signal });
         }
       },
     };
-    server.addService(definition, implementation, { interceptors: [admit] });
+    server.addService(definition, implementation, { interceptors: [admit, shed] });
   }
 }

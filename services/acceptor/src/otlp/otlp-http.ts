@@ -18,11 +18,12 @@ import {
 } from '@signaldb/http-writes';
 import { encodeExportResponse } from '@signaldb/otlp';
 import { type SignalName, signals } from '@signaldb/tables';
+import type { Destination } from '../arrivals.ts';
 import type { SignalIntake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
 import { Bursts } from './bursts.ts';
-import { type BodyLimits, bodyEncodingOf, createBodyReader } from './http-body.ts';
+import { type BodyLimits, bodyEncodingOf, createBodyReader, expectedBytesOf } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
 
@@ -34,7 +35,7 @@ export interface OtlpHttpOptions extends BodyLimits {
   readonly isReady: () => Promise<boolean>;
   readonly retryAfterMs: number;
   readonly corsOrigins: readonly string[];
-  readonly onRefused: (reason: RefusalReason) => void;
+  readonly onRefused: (reason: RefusalReason, destination?: Destination) => void;
   /** Called with each request after it was answered. */
   readonly onAnswered?: (request: AnsweredRequest) => void;
   /** Called with internal errors of the acceptor. */
@@ -66,16 +67,23 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     const route = pushRoutes.get(pathOf(request));
     if (route) return handlePush(route, request, response, cors);
     const encoding = otlpEncodingOf(request.headers['content-type']);
+    let destination: Destination | undefined;
     try {
       const signal = signalOf(request, paths);
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
       const tenant = await tenantOfRequest(access, response);
+      destination = { tenant, signal };
       const peer = `${request.socket.remoteAddress} ${request.socket.remotePort}`;
       const source = httpSourceOf(request);
       let isGone = false;
       response.once('close', () => (isGone = true));
-      const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
-        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body, ...source });
+      const about = { tenant, signal, origin: source.origin, encoding: bodyEncodingOf(request.headers) };
+      intake.turns.check({ ...about, bytes: expectedBytesOf(request, about.encoding) });
+      const answer = await bodies.read(request, about, async (body) => {
+        const write = async () => {
+          await intake.turns.wait({ ...about, bytes: body.length }, () => isGone);
+          return intake.otlp({ tenant, protocol: 'http', signal, encoding, body, ...source });
+        };
         const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
@@ -83,7 +91,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       send(response, 200, { ...cors, 'content-type': otlpContentType(encoding) }, answer);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
-      sendWriteError(response, describe(error), cors);
+      sendWriteError(response, describe(error, destination), cors);
     }
   }
 
@@ -93,30 +101,37 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     response: ServerResponse,
     cors: Record<string, string> | undefined,
   ): Promise<void> {
+    let destinationOf: (() => Destination | undefined) | undefined;
     try {
       requirePost(request);
       const tenant = await tenantOfRequest(access, response);
-      const { encoding, write } = route.open(request.headers, request.url ?? '', httpSourceOf(request));
+      const source = httpSourceOf(request);
+      const push = route.open(request.headers, request.url ?? '', source);
+      destinationOf = () => push.signal && { tenant, signal: push.signal };
+      const bytes = expectedBytesOf(request, push.encoding);
+      if (push.signal) intake.turns.check({ tenant, signal: push.signal, origin: source.origin, bytes });
       let isGone = request.socket.destroyed;
       response.once('close', () => (isGone = true));
       const store = async () => {
         if (isGone) return undefined; // Its body would never end.
-        return bodies.read(request, { tenant, encoding }, (body) => write(tenant, body, () => isGone));
+        return bodies.read(request, { tenant, signal: route.path, encoding: push.encoding }, (body) =>
+          push.write(tenant, body, () => isGone),
+        );
       };
       const headers = await (route.turns ? route.turns.run(tenant, store) : store());
       if (isGone) return;
       send(response, 204, { ...cors, ...headers }, undefined);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
-      sendWriteError(response, describe(toRefusal(error)), cors);
+      sendWriteError(response, describe(toRefusal(error), destinationOf?.()), cors);
     }
   }
 
-  function describe(error: unknown): WriteError {
+  function describe(error: unknown, destination?: Destination): WriteError {
     if (error instanceof HttpError)
       return { httpStatus: error.httpStatus, code: error.grpcStatus, message: error.message, headers: error.headers };
     if (error instanceof Refusal) {
-      onRefused(error.reason);
+      onRefused(error.reason, destination);
       const { httpStatus, grpcStatus: code, message } = error;
       const headers = error.reason === 'log_full' || error.reason === 'no_space' ? { [fullHeader]: 'true' } : {};
       if (error.again)

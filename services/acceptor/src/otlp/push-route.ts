@@ -21,6 +21,8 @@ export interface PushRoute {
 
 /** One request of a {@link PushRoute}. */
 export interface Push {
+  /** Absent for imports, which no alert depends on, and while only the body can tell. */
+  signal?: 'metrics' | 'logs' | undefined;
   /** How the listener decompresses the body. */
   readonly encoding: BodyEncoding;
   /**

@@ -1,6 +1,7 @@
 // Prometheus' remote write 1.0 and 2.0: https://prometheus.io/docs/specs/prw/remote_write_spec_2_0/
 import { Status } from '@signaldb/grpc';
 import { mediaType, pushPaths } from '@signaldb/http-writes';
+import { snappySize } from '@signaldb/otlp';
 import type { AppendResult, RemoteWriteEncoding } from '@signaldb/otlp-rows';
 import type { SignalIntake } from '../intake.ts';
 import { bodyEncodingOf, checkSnappySize } from './http-body.ts';
@@ -21,10 +22,13 @@ export function remoteWriteRoute(intake: SignalIntake, requestBytesMax: number):
       const compression = headers['content-encoding'] ? bodyEncodingOf(headers, ['snappy', 'zstd']) : 'snappy';
       const isSnappy = compression === 'snappy';
       return {
+        signal: 'metrics',
         // The WAL gets the compressed bytes, which are about a tenth of the others.
         encoding: isSnappy ? 'identity' : compression,
-        async write(tenant, body) {
+        async write(tenant, body, isGone) {
           if (isSnappy) checkSnappySize(body, requestBytesMax);
+          const bytes = isSnappy ? snappySize(body) : body.length;
+          await intake.turns.wait({ tenant, signal: 'metrics', origin: source?.origin, bytes }, isGone);
           return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy, ...source }));
         },
       };

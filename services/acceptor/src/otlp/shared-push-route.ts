@@ -32,6 +32,7 @@ export function sharedPushRoute(remoteWrite: PushRoute, loki: PushRoute): PushRo
         write(tenant, block, isGone) {
           // Without headers, Loki's route takes the block as it was sent.
           const opened = hasLogs(block) ? loki.open({}, url, source) : remoteWrite.open(headers, url, source);
+          this.signal = opened.signal;
           return opened.write(tenant, block, isGone);
         },
       };

@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
+import { ExportMetricsServiceResponse } from '@signaldb/proto/opentelemetry/proto/collector/metrics/v1/metrics_service';
 import { callAction, recentArrivals, serviceInfo } from '@signaldb/protocol';
 import type { AcceptorConfig } from '../config.ts';
 import { createHarness, type Harness, type RunningAcceptor } from '../testing/harness.ts';
@@ -127,6 +128,24 @@ it('responds to an invalid OTLP request of a divided sender as to that of any ot
     expect(await post(routed)).toEqual(undivided);
   }
   expect(await metricOf([owner], 'divided_requests_total')).toEqual([3]);
+});
+
+it('tells a divided sender what is stored beside a malformed point', async () => {
+  const all = await startThree();
+  await send(all[0], range(0, 300));
+  const field = (tag: number, content: number[]) => [tag, content.length, ...content];
+  const truncatedExemplar = field(0x2a, [0x11]);
+  const time = [0x19, ...new Uint8Array(BigInt64Array.of(BigInt(timeMs) * 1_000_000n).buffer)];
+  const metric = (id: number) => [
+    ...field(0x0a, [...Buffer.from(`m${id}`)]),
+    ...field(0x2a, field(0x0a, [...time, ...(id === 7 ? truncatedExemplar : [])])),
+  ];
+  const body = Buffer.from(range(0, 60).flatMap((id) => field(0x0a, field(0x12, field(0x12, metric(id))))));
+  const response = await all[0].otlp.http('/v1/metrics', body, { ...routed, 'content-type': 'application/x-protobuf' });
+  const { partialSuccess } = ExportMetricsServiceResponse.decode(new Uint8Array(await response.arrayBuffer()));
+  const stored = sum(await metricOf(all, 'accepted_rows_total')) - 300;
+  expect([response.status, stored + Number(partialSuccess!.rejectedDataPoints)]).toEqual([200, 60]);
+  expect([stored > 40, partialSuccess!.errorMessage]).toEqual([true, expect.stringContaining('malformed')]);
 });
 
 it('asks for a retry if a part is rejected for now, and reports no delivery to rules', async () => {

@@ -19,7 +19,7 @@ import type { DividedSenders } from './divided-senders.ts';
 import type { RelayClient, RelayOptions } from './relay-client.ts';
 import { divisibleSeries, joinResults, partsOf, type RequestParts, sizeOf } from './request-parts.ts';
 import { SenderSizes } from './sender-sizes.ts';
-import { type StoreMetrics, storeRelayed } from './serve-relay.ts';
+import { checkStored, type StoreMetrics, storeRelayed } from './serve-relay.ts';
 
 /** The parts of an acceptor that a division needs. */
 export interface DivideOptions extends RelayOptions {
@@ -128,8 +128,10 @@ export function divideMetrics(intake: Intake, options: DivideOptions): StoreMetr
     );
     dividedRequests.inc();
     const result = await storeParts(record, divided);
-    // Rules must not take a request for delivered while one of its parts is missing.
-    const { rows } = result;
+    checkStored(result);
+    // Rules must not take a request for delivered while one of its parts is missing. Nor must they wait for a sender
+    // whose rows are all dropped, so each part then counts as a row.
+    const rows = result.rows || (result.rejected ? 0 : divided.parts.size);
     if (rows > 0) arrivals.add({ tenant, signal: 'metrics', origin: origin!, rows, newestMs: divided.newestMs });
     return divided.explain(result);
   }

@@ -30,8 +30,14 @@ export function relayMetrics(intake: Intake, options: Omit<DivideOptions, 'clien
   }
 
   return {
-    store,
+    async store(request, bodies) {
+      // The parts of a divided request have had their turn together.
+      if (request.parts === undefined)
+        await intake.turns.wait({ ...request, signal: 'metrics', bytes: bodies[0]!.length }, () => false);
+      return store(request, bodies);
+    },
     checkRate: intake.checkRate,
+    turns: intake.turns,
     remoteWrite(request) {
       const { tenant, encoding, isSnappy, origin } = request;
       return take({ tenant, encoding, isSnappy, origin }, request);

@@ -64,7 +64,7 @@ export function partsOf(request: RelayedRequest, body: Uint8Array): RequestParts
         // Otherwise the WAL and its copies would get about ten times the bytes.
         parts: new Map(Array.from(divided.parts, ([part, protobuf]) => [part, compressSnappy(protobuf)])),
         request: { tenant, encoding, isSnappy: true },
-        explain: (result) => result,
+        explain: (result) => ({ written: { samples: 0, histograms: 0, exemplars: 0 }, ...result }),
       }
     );
   } catch (error) {
@@ -81,7 +81,7 @@ export async function joinResults(writes: readonly Promise<AppendResult>[]): Pro
   const sum = (of: (result: AppendResult) => number | undefined) =>
     results.reduce((all, one) => all + (of(one) ?? 0), 0);
   const reason = results.find(({ rejected }) => rejected)?.rejected?.reason;
-  const written = results[0]!.written && {
+  const written = results.some(({ written }) => written) && {
     samples: sum((one) => one.written?.samples),
     histograms: sum((one) => one.written?.histograms),
     exemplars: sum((one) => one.written?.exemplars),

@@ -190,7 +190,7 @@ export function createFakeControlPlane(): FakeControlPlane {
     },
     listServices: async () => [],
     registerSchema: async (schema) => schema,
-    documents: { list: noRules, change: noRules },
+    documents: { list: async () => [], change: noRules },
     dashboardLibrary: { folders: noRules, archive: noRules, archived: noRules, annotations: noRules, change: noRules },
     dashboards: { list: noRules, get: noRules, put: noRules, remove: noRules },
     rules: { list: noRules, change: noRules, claim: noRules, save: noRules },

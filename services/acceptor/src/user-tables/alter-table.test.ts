@@ -77,6 +77,8 @@ describe('a table of a user', () => {
     });
     await alter({ properties: { 'signaldb.retention': null } });
     expect((await describeTable(catalog, 'a', 't')).properties).toEqual({ comment: 'events' });
+    await alter({ properties: { comment: null, 'signaldb.wanted.logIds': 'FALSE' } });
+    expect((await describeTable(catalog, 'a', 't')).properties).toEqual({ 'signaldb.wanted.logIds': 'false' });
   });
 
   it('gets other columns in one step: dropped, renamed, added, nullable, moved and with comments', async () => {
@@ -234,6 +236,7 @@ describe('a table of a user', () => {
       { properties: { 'signaldb.retention-column': 'small' } },
       '"small" is neither a timestamp nor a date',
     ],
+    ['a wrong flag', { properties: { 'signaldb.wanted.logIds': 'no' } }, "'true' or 'false'"],
     ['another property', { properties: { 'signaldb.log.a': '{}' } }, "can't be set"],
   ])('rejects %s', async (_what, request, message) => {
     const before = await columns();

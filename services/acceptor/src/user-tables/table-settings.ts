@@ -1,5 +1,12 @@
 import { columnNamed, type IcebergSchema } from '@signaldb/iceberg';
-import { parseLimits, retentionColumnProperty, retentionHoldProperty, retentionProperty } from '@signaldb/tables';
+import {
+  parseLimits,
+  retentionColumnProperty,
+  retentionHoldProperty,
+  retentionProperty,
+  wantedProperty,
+  wantedSinceProperty,
+} from '@signaldb/tables';
 import { invalid, orInvalid } from './table-errors.ts';
 
 /** Checks a value and returns it in the form in which it is stored. */
@@ -9,6 +16,14 @@ const count: Check = (value, _, key) => {
   if (/^\d{1,15}$/.test(value) && Number(value) > 0) return value;
   throw invalid(`${key} is ${JSON.stringify(value.slice(0, 100))}: it has to be a number above 0`);
 };
+
+const flag: Check = (value, _, key) => {
+  if (/^(?:true|false)$/i.test(value)) return value.toLowerCase();
+  throw invalid(`${key} is ${JSON.stringify(value.slice(0, 100))}: it has to be 'true' or 'false'`);
+};
+
+/** The side files that maintenance builds on demand: docs/formats/tables.md. */
+const onDemand = ['spanSummary', 'logSummary', 'logIds'];
 
 /** The properties that a client may set. The others belong to SignalDB or concern how files are written. */
 const settings: Readonly<Record<string, Check>> = {
@@ -20,6 +35,8 @@ const settings: Readonly<Record<string, Check>> = {
   [retentionColumnProperty]: (value, schema) => columnNamed(schema, value).name,
   'history.expire.max-snapshot-age-ms': count,
   'history.expire.min-snapshots-to-keep': count,
+  ...Object.fromEntries([...onDemand, 'rollUps'].map((name) => [wantedProperty(name), flag])),
+  ...Object.fromEntries(onDemand.map((name) => [wantedSinceProperty(name), count])),
 };
 
 export const isSettable = (key: string): boolean => Object.hasOwn(settings, key);

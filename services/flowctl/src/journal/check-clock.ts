@@ -1,6 +1,7 @@
 import { StartupError } from '@signaldb/runtime';
 
-const yearMs = 366 * 86_400_000;
+/** A little less than a year, so that a date with the wrong year is rejected. */
+const yearMs = 360 * 86_400_000;
 
 export interface ClockFacts {
   /** When the last record was written, in milliseconds since 1970. 0 if that isn't known. */
@@ -12,7 +13,7 @@ export interface ClockFacts {
 /**
  * The control plane's time never goes back. So a clock that is years ahead must not become its time: on a single machine, all
  * rows would exceed their retention. While the control plane runs, it records the time every day.
- * @throws StartupError if the clock is more than a year ahead of what is known
+ * @throws StartupError if the clock is a year or more ahead of what is known
  */
 export function checkClock({ lastWrittenAtMs, confirmedDate }: ClockFacts): void {
   const nowMs = Date.now();
@@ -21,6 +22,6 @@ export function checkClock({ lastWrittenAtMs, confirmedDate }: ClockFacts): void
   const day = (ms: number) => new Date(ms).toISOString().slice(0, 10);
   throw new StartupError(
     'CLOCK_WRONG',
-    `The clock of this machine says ${day(nowMs)}, but the control plane ran for the last time on ${day(lastWrittenAtMs)}, more than a year before. Correct the clock. If it is right, set flowctl.confirmedDate to today's date (YYYY-MM-DD) and start again.`,
+    `The clock of this machine says ${day(nowMs)}, but the control plane ran for the last time on ${day(lastWrittenAtMs)}, a year or more before. Correct the clock. If it is right, set flowctl.confirmedDate to today's date (YYYY-MM-DD) and start again.`,
   );
 }

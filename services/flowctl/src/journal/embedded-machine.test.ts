@@ -105,13 +105,13 @@ describe('openEmbeddedMachine', () => {
     }
   });
 
-  it('rejects a clock that is years ahead, which would stay its time for ever', async () => {
+  it('rejects a clock that is a year ahead, which would stay its time for ever', async () => {
     const actual = Date.now;
     const machine = await open();
     await machine.propose(register('a'));
     await machine.close();
     try {
-      Date.now = () => actual() + 3650 * 86_400_000;
+      Date.now = () => actual() + 365 * 86_400_000;
       await expect(open()).rejects.toMatchObject({
         code: 'CLOCK_WRONG',
         message: expect.stringMatching(/Correct the clock\. .* set flowctl\.confirmedDate to today's date/),
@@ -141,6 +141,18 @@ describe('openEmbeddedMachine', () => {
     } finally {
       Date.now = actual;
     }
+  });
+
+  it('keeps a newer version’s kind of document through restarts and snapshots', async () => {
+    const change = { tenant: 'a', kind: 'of-the-future', id: '1', json: '{"version":9}' };
+    const first = await open(2);
+    await first.propose({ type: 'change-document', change, atMs: 1 });
+    const second = await reopened(first, 2);
+    await second.propose({ type: 'change-document', change: { ...change, kind: 'silence' }, atMs: 2 });
+    await second.propose(register('a'));
+    const third = await reopened(second, 2);
+    expect([snapshots().length > 0, [...third.state.documents.values()][0]]).toEqual([true, change]);
+    await third.close();
   });
 
   it('tells of changes, and only of changes', async () => {

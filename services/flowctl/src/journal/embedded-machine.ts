@@ -2,8 +2,9 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { programVersion } from '@signaldb/runtime';
-import { createSteadyClock, type Log, openLog, WalError } from '@signaldb/wal';
+import { type Log, openLog, WalError } from '@signaldb/wal';
 import type { Command, Outcome } from '../state/command.ts';
+import { ControlClock, warnOfStep } from '../state/control-clock.ts';
 import type { DurableMachine } from '../state/machine.ts';
 import { reduce } from '../state/reduce.ts';
 import type { FlowState } from '../state/state.ts';
@@ -35,9 +36,9 @@ export async function openEmbeddedMachine(options: EmbeddedMachineOptions): Prom
   const { dir, logger, restoreCommand, snapshotEveryCommands, confirmedDate, onFatal } = options;
   await mkdir(dir, { recursive: true });
   const mark = await openAcknowledgedMark(join(dir, 'acknowledged'));
-  const steadyMs = createSteadyClock();
-  let aheadMs = 0;
-  const now = () => steadyMs() + aheadMs;
+  const clock = new ControlClock();
+  clock.onStep = warnOfStep(logger);
+  const { now } = clock;
   const log = await openJournal(options, mark.lsn, now).catch(async (error) => {
     await mark.close();
     throw error;
@@ -52,7 +53,7 @@ export async function openEmbeddedMachine(options: EmbeddedMachineOptions): Prom
     await mark.close();
     throw error;
   });
-  aheadMs = Math.max(0, recovered.lastWrittenAtMs + 1 - steadyMs());
+  clock.pass(recovered.lastWrittenAtMs + 1);
   const announcedFiles = new Set(recovered.announcedFiles);
   let { state, snapshotLsn } = recovered;
   let appliedLsn = log.nextLsn - 1;

@@ -46,7 +46,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     const { id } = identity;
     const endpoint = nodes.endpoints.get(nodes.own)!;
     const others = [...nodes.endpoints].filter(([name]) => name !== nodes.own);
-    const state = new ReplicatedState();
+    const state = new ReplicatedState(logger);
     const listener = createListener(logger, tls);
     opened.add('replication', { close: () => listener.close({ graceMs: 0 }) }); // Streams from other nodes never end by themselves.
     const transport = createArrowFlightTransport(endpoint, {

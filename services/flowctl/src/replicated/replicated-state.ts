@@ -1,8 +1,9 @@
 import type { StateMachine } from '@signaldb/raft';
-import { createSteadyClock } from '@signaldb/wal';
+import type { Logger } from '@signaldb/runtime';
 import { noteAnnounced, recordOf } from '../journal/journal-record.ts';
 import { parseSnapshot, serializeSnapshot } from '../journal/snapshot-file.ts';
 import type { Outcome } from '../state/command.ts';
+import { ControlClock, warnOfStep } from '../state/control-clock.ts';
 import { reduce } from '../state/reduce.ts';
 import { type FlowState, initialState } from '../state/state.ts';
 import { stateFromJson, stateToJson } from '../state/state-json.ts';
@@ -40,12 +41,14 @@ export class ReplicatedState implements StateMachine<Outcome> {
   #serving: ServingNode | undefined;
   #lastWrittenAtMs = 0;
   #announcedFiles = new Set<string>();
-  /** How far the cluster's clock is ahead of this machine's. */
-  #aheadMs = 0;
-  readonly #steadyMs = createSteadyClock();
+  readonly #clock = new ControlClock();
   readonly #listeners = new Set<(state: FlowState) => void>();
   /** Called when a node has said that it serves the cluster. */
   onServing: (node: ServingNode) => void = () => {};
+
+  constructor(logger?: Pick<Logger, 'warn'>) {
+    if (logger) this.#clock.onStep = warnOfStep(logger);
+  }
 
   get flow(): FlowState {
     return this.#flow;
@@ -70,7 +73,7 @@ export class ReplicatedState implements StateMachine<Outcome> {
    * doesn't go back when another node begins to serve the cluster.
    */
   now(): number {
-    return this.#steadyMs() + this.#aheadMs;
+    return this.#clock.now();
   }
 
   onChange(listener: (state: FlowState) => void): () => void {
@@ -93,8 +96,7 @@ export class ReplicatedState implements StateMachine<Outcome> {
   apply(entry: Uint8Array): Outcome {
     const { kind, atMs, content } = JSON.parse(Buffer.from(entry).toString('utf8'));
     this.#lastWrittenAtMs = Math.max(this.#lastWrittenAtMs, atMs);
-    // Only another node's clock can be ahead. With this node's own entries, the clock would run faster and faster.
-    if (atMs > this.now()) this.#aheadMs = atMs + 1 - this.#steadyMs();
+    this.#clock.pass(atMs);
     if (kind === entryKind.serving) {
       this.#serving = content;
       this.onServing(content);
@@ -133,7 +135,7 @@ export class ReplicatedState implements StateMachine<Outcome> {
     this.#lastWrittenAtMs = header.lastWrittenAtMs;
     this.#announcedFiles = new Set(header.announcedFiles);
     this.#serving = header.serving;
-    this.#aheadMs = Math.max(this.#aheadMs, header.lastWrittenAtMs + 1 - this.#steadyMs());
+    this.#clock.pass(header.lastWrittenAtMs + 1);
     this.#set(state);
   }
 

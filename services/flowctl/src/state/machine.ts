@@ -26,8 +26,8 @@ export interface DurableMachine extends Machine {
   /** When the last record before this start was written, in milliseconds since 1970. 0 if there is none. */
   readonly lastWrittenAtMs: number;
   /**
-   * Milliseconds since 1970, by a clock that never goes back. It doesn't follow changes of the system's clock, and
-   * after a restart it is ahead of every record in the journal.
+   * Milliseconds since 1970, by a clock that never goes back: see `ControlClock`. After a restart, it
+   * is ahead of every record in the journal.
    */
   now(): number;
   /** The names of the last metadata files that were announced, before this start and since. */

@@ -4,10 +4,10 @@ import type { CallContext } from '@signaldb/flight';
 import { metricTables } from '@signaldb/metric-engine';
 import { createSeriesMatcher, encodeHeadParts, type Generation, readHead } from '@signaldb/metric-engine/head';
 import type { HeadQuery, HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
-import { TimeSlice } from '@signaldb/query-kit';
 import { createMatcher } from '@signaldb/query-kit/patterns';
 import { policyOf } from '@signaldb/query-kit/policy';
 import { nsPerMs } from '@signaldb/query-kit/time';
+import { Task } from '@signaldb/runtime/scheduler';
 import type { Heads } from '../head/heads.ts';
 import type { UncommittedPoints } from '../head/uncommitted-points.ts';
 import type { LogTable } from '../rows/log-table.ts';
@@ -68,7 +68,7 @@ export function listCommitted(heads: Heads, request: HotFilesRequest): HotFilesA
  * @throws GrpcError NOT_FOUND if a generation is no longer in memory
  */
 export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: CallContext): AsyncGenerator<Uint8Array> {
-  const { tenant, generations, matchers, resourceLabels, startMs = -Infinity, endMs = Infinity, ...rest } = query;
+  const { tenant, generations, matchers, resourceLabels, rule, startMs = -Infinity, endMs = Infinity, ...rest } = query;
   const create = query.joinsSpellings ? createSeriesMatcher : createMatcher;
   const request = {
     ...{ ...rest, startMs, endMs },
@@ -77,7 +77,7 @@ export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: Cal
     policy: policyOf(query.selectors),
     resourceLabels: resourceLabels && new Set(resourceLabels),
   };
-  const slice = new TimeSlice(signal);
+  const slice = new Task(rule === undefined ? ['queries', tenant] : ['rules', tenant, rule]).follow(signal);
   for (const part of encodeHeadParts(readHead(heads.tablesOf(tenant, generations), request))) {
     if (part) yield part;
     await slice.pause();

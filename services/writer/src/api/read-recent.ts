@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { HotFilesAnswer, RecentBatchesTicket } from '@signaldb/protocol';
+import { Task } from '@signaldb/runtime/scheduler';
 import { RecentBatch } from '../recent/recent-batch.ts';
 import { rowsOfTrace } from '../recent/rows-of-trace.ts';
 import type { TableWriter } from '../table/table-writer.ts';
@@ -48,7 +49,9 @@ export async function* readBatches(
     if (batch) return batch;
     throw new GrpcError(Status.NOT_FOUND, `there is no batch "${name}" in memory any more: list the rows again`);
   });
+  const task = new Task(['queries', '']);
   for (const listed of batches) {
+    await task.begin();
     const { name, parts } = listed;
     const batch = traceId === undefined ? listed : new RecentBatch(name, rowsOfTrace(parts, traceId));
     yield { batch: batch.select(columns), appMetadata: Buffer.from(name) };

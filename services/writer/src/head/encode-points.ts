@@ -1,7 +1,7 @@
 // Encodes a generation as Parquet files of one row group each, sorted by series.
 import { type OpenGeneration, sortedRows } from '@signaldb/metric-engine/head';
 import type { Encoder } from '@signaldb/parquet';
-import { createYieldPoint } from '@signaldb/runtime/async';
+import { Task } from '@signaldb/runtime/scheduler';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { PlannedColumns } from '../columns/planned-columns.ts';
 import { unionFields } from '../columns/schema-groups.ts';
@@ -32,11 +32,11 @@ export async function encodePoints(
     return { parts, schemas };
   }
   const { baseSchema } = generation.series.table;
-  const yieldPoint = createYieldPoint();
+  const task = new Task(['commits', 'points']);
   // The next row group is gathered while the encoder's thread has this one.
   let encoding: Promise<void> | undefined;
   for (const rows of sortedRows(generation, rowGroupRowsMax)) {
-    await yieldPoint();
+    await task.pause();
     signal.throwIfAborted();
     if (rows === undefined) continue;
     const { hour, points, definitionOfPoint: rowOf } = rows;

@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, type HeadTable, type OpenGeneration, PackedGeneration } from '@signaldb/metric-engine/head';
-import { inSlices } from '@signaldb/runtime/async';
+import { inSlices } from '@signaldb/runtime/scheduler';
 import type { SignalTable } from '@signaldb/tables';
 import { ByteBudget } from '../pacing/byte-budget.ts';
 import { SeriesPressure } from './series-pressure.ts';

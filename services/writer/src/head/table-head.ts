@@ -2,7 +2,7 @@
 import { recordBatchOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, OpenGeneration, type PackedGeneration, SeriesTable } from '@signaldb/metric-engine/head';
-import { inSlices } from '@signaldb/runtime/async';
+import { inSlices } from '@signaldb/runtime/scheduler';
 import { pointColumns, type SignalTable, seriesColumn } from '@signaldb/tables';
 import { Field, Int32, makeData, type RecordBatch, Schema } from 'apache-arrow';
 

@@ -8,6 +8,7 @@ import {
   logStreamMessage,
   logStreamOpened,
 } from '@signaldb/protocol';
+import { Task } from '@signaldb/runtime/scheduler';
 import { hasSeries, signalTableOf } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 import type { Heads } from '../head/heads.ts';
@@ -20,6 +21,9 @@ import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import type { LogRegistry } from './log-registry.ts';
 import { withVersions } from './row-versions.ts';
+
+/** So many new series take some milliseconds. */
+const seriesAtOnce = 512;
 
 export interface WriteStreams {
   readonly context: WriterContext;
@@ -112,6 +116,7 @@ async function receive(
   signal: AbortSignal,
 ): Promise<void> {
   const { memory, heads, disk, guard, hasAcceptor, metrics } = streams.context;
+  const task = new Task(['commits', 'receive']);
   for (;;) {
     // Messages wait until there is room for their rows. This slows the acceptor down.
     await metrics.arrow.blockedBy(
@@ -123,6 +128,8 @@ async function receive(
     if (!hasAcceptor) await guard.room(signal);
     const next = await input.next();
     if (next.done) return;
+    // Otherwise, a steady stream would leave the commits no time. An acceptor of this process has waited already.
+    if (!hasAcceptor && next.value.batch) await task.begin();
     signal.throwIfAborted();
     if (log.isInputOver) return; // Others rely on this: a WAL whose acceptor has left may be drained by now.
     const { appMetadata, batch } = next.value;
@@ -136,9 +143,17 @@ async function receive(
     if (message.kind === 'through') {
       if (message.numberings) heads.keepNumberings(log.ended, message.numberings);
       log.receivedThrough(message.throughLsn);
-    } else if (message.kind === 'series' && batch)
-      await headOf(heads, message)!.define(log.ended, message.numbering, batch);
-    else if (message.kind === 'batch' && batch) {
+    } else if (message.kind === 'series' && batch) {
+      let row = 0;
+      do {
+        const part =
+          batch.numRows > seriesAtOnce ? batch.slice(row, Math.min(row + seriesAtOnce, batch.numRows)) : batch;
+        await headOf(heads, message)!.define(log.ended, message.numbering, part);
+        row += seriesAtOnce;
+        if (row < batch.numRows) await task.pause();
+        signal.throwIfAborted();
+      } while (row < batch.numRows);
+    } else if (message.kind === 'batch' && batch) {
       const rows = await rowsOf(heads, log, message, batch);
       signal.throwIfAborted();
       if (log.isInputOver) return;

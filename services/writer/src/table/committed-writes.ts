@@ -24,6 +24,8 @@ const headerName = 'signaldb.writes.v1';
 /** Every query reads the manifest list. This many writes add about 1 MB to it. */
 const writesMax = 50_000;
 const fetchesAtOnce = 8;
+/** Retries that come later than this are left to the commit. */
+const backlogMs = 60_000;
 
 /** Of one WAL: the hashes of the keys one after the other, and each time as the difference from the one before. */
 type LogWrites = [logId: string, hashes: string, acceptedMs: number[]];
@@ -63,15 +65,34 @@ export class CommittedWrites {
     await this.#read(metadata, oldestMs - repeatMsMax);
     const known = [...this.#snapshots.values()].filter(({ writes }) => writes.size > 0);
     if (known.length === 0) return [];
-    const isRepeated = ({ logId, run }: LoggedRun) =>
-      run.repeatKeys.map(hashOf).some((name) =>
-        known.some(({ writes }) => {
-          const first = writes.get(name);
-          // Within one WAL, the acceptor decides what is a repeated write.
-          return first && first.logId !== logId && Math.abs(run.acceptedMs - first.acceptedMs) < repeatMsMax;
-        }),
-      );
-    return keyed.filter(isRepeated).map(({ run }) => run);
+    return keyed.filter((logged) => this.#isAmong(known, logged)).map(({ run }) => run);
+  }
+
+  /**
+   * Reads the recent snapshots for a WAL that another writer has had. Its backlog may repeat what that writer has
+   * committed from other WALs, and queries would count those rows twice until the next commit.
+   */
+  async testForBacklog(metadata: TableMetadata, { logId, run: first }: LoggedRun): Promise<(run: Run) => boolean> {
+    // A commit may be using this one's snapshots.
+    const reader = new CommittedWrites(this.#context);
+    if (first.acceptedMs > 0) await reader.#read(metadata, first.acceptedMs - this.#context.config.repeatMsMax);
+    let known = [...reader.#snapshots.values()].filter(({ writes }) => writes.size > 0);
+    const endMs = Math.max(...known.map(({ newestMs }) => newestMs)) + backlogMs;
+    return (run) => {
+      if (run.acceptedMs > endMs) known = [];
+      return known.length > 0 && this.#isAmong(known, { logId, run });
+    };
+  }
+
+  #isAmong(known: readonly SnapshotWrites[], { logId, run }: LoggedRun): boolean {
+    const { repeatMsMax } = this.#context.config;
+    return run.repeatKeys.map(hashOf).some((name) =>
+      known.some(({ writes }) => {
+        const first = writes.get(name);
+        // Within one WAL, the acceptor decides what is a repeated write.
+        return first && first.logId !== logId && Math.abs(run.acceptedMs - first.acceptedMs) < repeatMsMax;
+      }),
+    );
   }
 
   /** What a commit of these runs has to store. Undefined if they have no keys. */

@@ -374,6 +374,20 @@ describe('rows that come from two logs to two writers', () => {
     expect((await harness.marks('default', 'traces')).b).toEqual({ epoch: 1, lsn: 1 });
   });
 
+  it('are hidden from queries by a writer that takes a log over, before it commits', async () => {
+    const a = await logAtNewWriter('a');
+    await a.send(writes([2]));
+    await a.commit(2);
+    const { client, writer } = await harness.start({ ...slow, cutIntervalMs: 100_000 }, { over: 'grpc' });
+    const log = openStream(client, { logId: 'b', epoch: 2 });
+    await sendAll(log, [writes([1, 2, 3])], 'memory');
+    const { files } = await askHotFiles(client, { logs: { b: { epoch: 2, lsn: 3 } } });
+    expect(files.reduce((sum, { rows }) => sum + rows, 0)).toBe(4);
+    await writer.flush();
+    await log.acknowledged(3);
+    expect(await stored()).toEqual(twoEach(1, 2, 3));
+  });
+
   it.each([
     ['they were accepted further apart than repeatMsMax', {}, 600_000],
     ['repeatsMax is 0', { repeatsMax: 0 }, 0],

@@ -1,12 +1,12 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Mark, sameMark } from '@signaldb/iceberg';
-import { within } from '@signaldb/runtime/async';
+import { orAfter, within } from '@signaldb/runtime/async';
 import { hasSeries } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import { LogTable } from '../rows/log-table.ts';
-import { type ReceivedRows, rowsAcceptedAfter, rowsByPlace } from '../rows/runs.ts';
+import { type ReceivedRows, type Run, rowsAcceptedAfter, rowsByPlace } from '../rows/runs.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { CommitQueue } from './commit-queue.ts';
 import { CommittedWrites } from './committed-writes.ts';
@@ -14,10 +14,13 @@ import { Cutter } from './cutter.ts';
 import { DropHandling } from './drop-handling.ts';
 import { findLogPosition, setAsideThrough } from './log-position.ts';
 import { Refusals } from './refusals.ts';
-import { RepeatedRows } from './repeated-rows.ts';
+import { type Place, RepeatedRows } from './repeated-rows.ts';
 import { restoredRows } from './restored-rows.ts';
 import { TableHandle } from './table-handle.ts';
 import { catalogMsMax, TableGoneError } from './table-state.ts';
+
+/** Queries wait for a table that is being opened. */
+const takeOverMsMax = 2000;
 
 /**
  * Writes one table of a tenant. It receives rows from all WALs. Its cutter writes them to hot files, and its queue
@@ -37,6 +40,8 @@ export class TableWriter extends TableHandle {
   usedMs = 0;
   readonly #context: WriterContext;
   readonly #repeated: RepeatedRows;
+  /** For WALs that were taken over: whether a snapshot has a write from another WAL. */
+  readonly #isInTable = new WeakMap<LogTable, (run: Run) => boolean>();
 
   constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {
     super(context, tenant, name, uuid);
@@ -178,7 +183,9 @@ export class TableWriter extends TableHandle {
 
   /** Adds rows. Those that another WAL has also sent are skipped, or get their own cut. */
   #sort(part: LogTable, received: ReceivedRows): void {
-    for (const { place, rows } of rowsByPlace(received, (run) => this.#repeated.placeOf(part, run))) {
+    const isInTable = this.#isInTable.get(part);
+    const placeOf = (run: Run): Place => (isInTable?.(run) ? 'stored' : this.#repeated.placeOf(part, run));
+    for (const { place, rows } of rowsByPlace(received, placeOf)) {
       if (place === 'stored') {
         this.#context.metrics.skipped(rows.batch.numRows);
       } else if (place === 'new') {
@@ -206,6 +213,7 @@ export class TableWriter extends TableHandle {
     part.refusal = undefined;
     for (let first = part.firstWaiting; first && log.isLive && !this.drops.isGone; first = part.firstWaiting) {
       try {
+        if (log.epoch > 1 && this.uuid === undefined && !this.#context.hasAcceptor) await this.#takeOver(part, first);
         const { mark, lsn } = await findLogPosition(this.#context, this, part, first);
         this.#begin(part, mark, lsn);
         return log.progress();
@@ -222,6 +230,24 @@ export class TableWriter extends TableHandle {
       }
     }
     part.state = 'new';
+  }
+
+  /** Rows are skipped only on the catalog's word. If that or the store fails, the commit leaves the repeats out. */
+  async #takeOver(part: LogTable, { runs: [run] }: ReceivedRows): Promise<void> {
+    if (!run?.repeatKeys.length) return;
+    const read = async () => {
+      const { metadata } = await this.#context.catalog.loadTable(this.tenant, this.name);
+      const isInTable = await this.committedWrites.testForBacklog(metadata, { logId: part.log.logId, run });
+      const uuid = metadata['table-uuid'];
+      this.#isInTable.set(
+        part,
+        (later) => this.state.isOpen && this.state.metadata['table-uuid'] === uuid && isInTable(later),
+      );
+    };
+    await orAfter(
+      read().catch(() => {}),
+      takeOverMsMax,
+    );
   }
 
   /** The table has the WAL's rows up to `lsn`, so the waiting rows after it can be stored. */

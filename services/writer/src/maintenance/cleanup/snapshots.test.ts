@@ -28,7 +28,11 @@ it('keeps the snapshots that settings, properties and pipelines ask for', async 
   const nowMs = metadata['last-updated-ms'] + hourMs / 2;
   const found = cases.map(([settings, properties]) => {
     const config = withMemory(writerConfig.parse({ snapshotsMin: 1, ...settings }));
-    return [settings, properties, 6 - countExpiring({ ...metadata, properties }, config, nowMs)];
+    return [
+      settings,
+      properties,
+      6 - countExpiring({ metadata: { ...metadata, properties }, signal: undefined }, config, nowMs),
+    ];
   });
   expect(found).toEqual(cases);
 });
@@ -45,7 +49,11 @@ it('keeps a staged snapshot for as long as an uncommitted file', async () => {
     snapshots: [...published.snapshots, { ...last, summary: { ...last.summary, 'wap.id': '1' } }],
   };
   const expiringAfter = (hours: number) =>
-    countExpiring(metadata, withMemory(writerConfig.parse({})), metadata['last-updated-ms'] + hours * hourMs);
+    countExpiring(
+      { metadata, signal: undefined },
+      withMemory(writerConfig.parse({})),
+      metadata['last-updated-ms'] + hours * hourMs,
+    );
   expect([71, 73].map(expiringAfter)).toEqual([0, 1]);
 });
 
@@ -68,4 +76,20 @@ it('deletes only the files that no snapshot lists, after the grace period', asyn
   });
   expect(await dataFiles()).toEqual(new Set(uris.slice(1)));
   expect(await table.files()).toHaveLength(2);
+});
+
+it.each([
+  ['logs', {}, 0],
+  ['logs', { snapshotsMin: 10 }, 2],
+  ['orders', {}, 2],
+])('leaves the quiet table %s, with the settings %j, %i of its removed files', async (name, settings, left) => {
+  await using tables = await openListedTables();
+  const table = await tables.create(name);
+  await table.remove(await table.add([0, 0]));
+  tables.clock.hour = 2;
+  await table.maintain(settings, async (context, maintained) => {
+    await expireOldSnapshots(context, maintained);
+    await context.deletions.run(context.stopping, 0);
+  });
+  expect((await tables.storedUris()).filter((uri) => uri.endsWith('.parquet'))).toHaveLength(left);
 });

@@ -19,12 +19,21 @@ import { expectManifests } from './missing-manifests.ts';
 const snapshotsOfPropertiesMax = 1000;
 
 /**
+ * A signal's table keeps only its current snapshot for good, because a quiet one would never free its expired files. In
+ * a user's table, an earlier snapshot may be the only way back from a wrong change.
+ */
+const defaultSnapshotsMin = { signal: 1, user: 10 };
+
+type ExpiringTable = Pick<MaintainedTable['state'], 'metadata' | 'signal'>;
+
+/**
  * The limits of the configuration, or those in Iceberg's table properties `history.expire.*`. All snapshots are part of the
  * metadata file that each commit writes, so their number is always limited. Their times don't limit it: after a commit from
  * a machine whose clock is ahead, all snapshots have the same time for a while.
  */
-function snapshotLimits(metadata: TableMetadata, config: WriterConfig, nowMs: number): SnapshotLimits {
+function snapshotLimits({ metadata, signal }: ExpiringTable, config: WriterConfig, nowMs: number): SnapshotLimits {
   const { properties } = metadata;
+  const { snapshotsMin = defaultSnapshotsMin[signal ? 'signal' : 'user'] } = config;
   const held = heldSnapshots(metadata, config.snapshotsHeldMax);
   const ownCount = countOf(properties['history.expire.min-snapshots-to-keep']);
   const ownAgeMs = countOf(properties['history.expire.max-snapshot-age-ms']);
@@ -34,8 +43,8 @@ function snapshotLimits(metadata: TableMetadata, config: WriterConfig, nowMs: nu
     olderThanMs: nowMs - ageMsMax,
     // What another engine has staged isn't part of the table yet, like files that it has written and not committed.
     stagedOlderThanMs: nowMs - Math.max(ageMsMax, config.orphanAgeMsMin),
-    retainLast: Math.max(ownCount ?? config.snapshotsMin, held),
-    countMax: Math.max(config.snapshotsMax, config.snapshotsMin, Math.min(wanted, snapshotsOfPropertiesMax), held),
+    retainLast: Math.max(ownCount ?? snapshotsMin, held),
+    countMax: Math.max(config.snapshotsMax, snapshotsMin, Math.min(wanted, snapshotsOfPropertiesMax), held),
     nowMs,
   };
 }
@@ -52,8 +61,8 @@ const countOf = (value: string | undefined): number | undefined =>
   value !== undefined && /^\d{1,15}$/.test(value) && Number(value) > 0 ? Number(value) : undefined;
 
 /** The number of snapshots that would expire now. */
-export const countExpiring = (metadata: TableMetadata, config: WriterConfig, nowMs: number): number =>
-  expiringSnapshots(metadata, snapshotLimits(metadata, config, nowMs)).length;
+export const countExpiring = (table: ExpiringTable, config: WriterConfig, nowMs: number): number =>
+  expiringSnapshots(table.metadata, snapshotLimits(table, config, nowMs)).length;
 
 /** How long the oldest snapshot waits to expire together with later ones. Otherwise each commit would cause a second one. */
 export const expiryDelayMs = ({ config, store }: MaintenanceContext, { state }: MaintainedTable): number =>
@@ -66,7 +75,8 @@ export const expiryDelayMs = ({ config, store }: MaintenanceContext, { state }: 
 export async function expireOldSnapshots(context: MaintenanceContext, table: MaintainedTable): Promise<void> {
   const { config, logger, now, deletions } = context;
   const { tenant, name, state } = table;
-  const limitsOf = (metadata: TableMetadata): SnapshotLimits => snapshotLimits(metadata, config, now());
+  const limitsOf = (metadata: TableMetadata): SnapshotLimits =>
+    snapshotLimits({ metadata, signal: state.signal }, config, now());
   const { filesToDelete, missing, expired } = await commitTo(context, table, (target) =>
     expireSnapshots({ ...target, ...limitsOf(state.metadata), limitsOf }),
   );

@@ -23,7 +23,8 @@ const valuesSql = ({ overflow, key }: Attribute): string =>
 /** SQL that is true for the rows that have the attribute in the overflow column, and false for all others. */
 export const hasOverflowSql = (attribute: Attribute): string => `(coalesce(len(${valuesSql(attribute)}), 0) > 0)`;
 
-const isRange = (test: string): boolean => /^(?:(?:NOT )?BETWEEN|[<>]=?) /i.test(test);
+/** Whether a test depends on the order of values, which differs between strings and numbers. */
+export const isRange = (test: string): boolean => /^(?:(?:NOT )?BETWEEN|[<>]=?) /i.test(test);
 /** Whether a test holds for the values that it doesn't name. */
 export const isNegative = (test: string): boolean => /^(?:!=|<>|NOT|IS DISTINCT|IS NULL)/i.test(test);
 

@@ -5,7 +5,7 @@
 
 import { commitWithRetry, mayDeleteFiles, type TableMetadata, takesRows } from '@signaldb/iceberg';
 import { type HourRange, hourRangeOf, type RollUpSegment, sumByHours } from '@signaldb/side-files/day-index';
-import { type IndexRoot, rootNameOf, traceIndexProperty } from '@signaldb/side-files/trace-index';
+import { fileIdsOf, type IndexRoot, rootNameOf, traceIndexProperty } from '@signaldb/side-files/trace-index';
 import pMap from 'p-map';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
@@ -16,6 +16,8 @@ import { StoredIndex } from './stored-index.ts';
 /** What is remembered about a table's index between two updates. */
 export class IndexState {
   manifests: SpanFiles = new Map();
+  /** The table's location from which the ids of the files in `manifests` were derived. */
+  location = '';
   rootName: string | undefined;
   /** Undefined if it can't be read. */
   root: IndexRoot | undefined;
@@ -64,7 +66,11 @@ export async function openIndex(
     const rollUps = root?.rollUps?.filter(isStored) ?? [];
     Object.assign(notes, { rootName, root, segments, rollUps, readMs: performance.now() });
   }
-  notes.manifests = await listDataFiles(context.reader, metadata, notes.manifests, signal!.timeColumn);
+  const location = notes.root?.location ?? metadata.location;
+  const known: SpanFiles = location === notes.location ? notes.manifests : new Map();
+  const idOf = fileIdsOf({ location }, metadata.location);
+  notes.manifests = await listDataFiles(context.reader, metadata, known, signal!.timeColumn, idOf);
+  notes.location = location;
   return stored;
 }
 
@@ -78,7 +84,13 @@ export async function commitRoot(
   const stored = new StoredIndex(context, table.state.metadata);
   const { segments = [], manifests = {}, rollUps } = { ...notes.root, rollUps: notes.rollUps, ...changed };
   const hours = () => Array.from(notes.manifests, ([id, files]) => [id, sumByHours(files.map(rangeOf))] as const);
-  const root = { segments, manifests, ...(rollUps.length > 0 && { rollUps, hours: Object.fromEntries(hours()) }) };
+  const { location } = notes;
+  const root = {
+    location,
+    segments,
+    manifests,
+    ...(rollUps.length > 0 && { rollUps, hours: Object.fromEntries(hours()) }),
+  };
   const rootName = segments.length + rollUps.length > 0 ? await stored.writeRoot(root) : undefined;
   await commitProperty(context, table, traceIndexProperty, rootName);
   const used = new Set(stored.keysOf(rootName, root));

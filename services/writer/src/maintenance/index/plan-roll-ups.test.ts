@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { hourMs, type RollUpKind, type RollUpSegment } from '@signaldb/side-files/day-index';
 import { indexIdOf } from '@signaldb/side-files/trace-index';
-import { HourHistory, nextMerge, planDays } from './plan-roll-ups.ts';
+import { type DayPlan, HourHistory, nextMerge, planDays, type WantedHours } from './plan-roll-ups.ts';
 import type { SpanFile } from './span-files.ts';
 
 const day = 20_000;
@@ -38,6 +38,46 @@ it.each([
 ])('finds the hours to roll up after %s', (_, kind, files, expected) => {
   const [plan, ...others] = planDays(kind, files, segmentsOf(kind, stored));
   expect([plan!.missing.map(({ hours }) => hours.map((hour) => hour - base)), others]).toEqual([expected, []]);
+});
+
+describe('while late spans arrive', () => {
+  const additive = { ...plain, isAdditive: true };
+  const added = (name: string, sequence: number, rows: number) => ({ ...file(name, 0), sequence, rows });
+  const sorted = [added('a', 1, 5000), added('b', 2, 5000)];
+  const [segment] = segmentsOf(additive, sorted);
+  /** The minute at which each alternative is due, if a late span arrives in each minute up to `lastMinute`. */
+  function dueMinutes(files: SpanFile[], segments: RollUpSegment[], lastMinute: number) {
+    const history = new HourHistory();
+    const late = (minutes: number) => Array.from({ length: minutes }, (_, i) => added(`late ${i}`, 10 + i, 1));
+    return Array.from({ length: lastMinute }, (_, i) => {
+      const [{ missing, live }] = planDays(additive, [...files, ...late(i + 1)], segments) as [DayPlan];
+      const minuteOf = (one: WantedHours) => (history.buildTimeMs(one, paceAt(2, i + 1)) - paceAt(2).nowMs) / minuteMs;
+      return { used: live.length, due: missing.map((one) => [minuteOf(one), one.digest === segment!.digests[0]]) };
+    }).at(-1);
+  }
+
+  it('rolls up the earlier files, although the hour never rests', () => {
+    expect(dueMinutes(sorted, [], 20)).toEqual({
+      used: 0,
+      due: [
+        [20.5, false],
+        [11, true],
+      ],
+    });
+  });
+
+  it('keeps that roll-up, and builds the whole hour when it has rested for long', () => {
+    expect(dueMinutes(sorted, [segment!], 20)).toEqual({ used: 1, due: [[80, false]] });
+  });
+
+  it('builds it again soon if many rows were late, or a file was replaced', () => {
+    const soon = [
+      [20.5, false],
+      [11, false],
+    ];
+    expect(dueMinutes([...sorted, added('c', 3, 500)], [segment!], 20)).toEqual({ used: 1, due: soon });
+    expect(dueMinutes(sorted.with(1, added('c', 3, 5000)), [segment!], 20)).toEqual({ used: 0, due: soon });
+  });
 });
 
 describe('merges', () => {

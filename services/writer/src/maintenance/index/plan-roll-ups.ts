@@ -2,11 +2,13 @@
 
 import {
   digestOfHour,
+  findCovering,
   hourMs,
   hoursOfSegment,
   periodsOf,
   type RollUpKind,
   type RollUpSegment,
+  withDigests,
 } from '@signaldb/side-files/day-index';
 import { rangeOf } from './index-state.ts';
 import type { SpanFile } from './span-files.ts';
@@ -15,6 +17,10 @@ import type { SpanFile } from './span-files.ts';
 export interface WantedHours {
   readonly hours: readonly number[];
   readonly digest: number;
+  /** Set if a segment has all but a few late rows. */
+  readonly isCovered?: boolean;
+  /** The ids of the newest files, if these are left out because late rows keep changing them. */
+  readonly leftOut?: ReadonlySet<string>;
 }
 
 /** A segment, with those of its hours that still match the table. */
@@ -41,6 +47,9 @@ export const mergedBytesMax = 2 ** 30;
 const afterEndMs = 15 * 60_000;
 /** Hours that change again, through late rows or retention, wait for this many rounds of maintenance. */
 const patientRounds = 10;
+/** Up to this share of an hour's rows is read beside its roll-up, until no more have come for `coveredRounds`. */
+const lateShareMax = 1 / 64;
+const coveredRounds = 60;
 
 /** Retention changes the oldest day every hour, and writing a large segment again takes a while. */
 const keptRoundsOf = ({ bytes }: RollUpSegment): number => Math.min(180, Math.max(patientRounds, bytes / 2 ** 21));
@@ -57,20 +66,55 @@ export function planDays(kind: RollUpKind, files: readonly SpanFile[], segments:
   });
   const stored = Map.groupBy(segments, ({ baseHour }) => dayOf(baseHour));
   const days = Map.groupBy(wanted, ({ hours }) => dayOf(hours[0]!));
+  const byFirstHour = Map.groupBy(kind.isAdditive ? files : [], (file) => rangeOf(file)[0]);
   return [...days].reverse().map(([day, ofDay]) => {
-    const found = Map.groupBy(ofDay, ({ hours, digest }) =>
-      stored.get(day)?.find(({ baseHour, digests }) => digests[hours[0]! - baseHour] === digest),
-    );
-    const live = [...found].flatMap(([segment, own]) =>
+    const built = stored.get(day) ?? [];
+    const states = ofDay.map((period): PeriodState => {
+      const { hours, digest } = period;
+      const segment = built.find(({ baseHour, digests }) => digests[hours[0]! - baseHour] === digest);
+      if (segment || !kind.isAdditive) return { hours, segment, missing: segment ? [] : [period] };
+      return withLateFiles(
+        period,
+        hours.flatMap((hour) => byFirstHour.get(hour) ?? []),
+        built,
+      );
+    });
+    const live = [...Map.groupBy(states, ({ segment }) => segment)].flatMap(([segment, own]) =>
       segment ? { segment, hours: own.flatMap(({ hours }) => hours) } : [],
     );
     return {
       day,
-      missing: found.get(undefined)?.reverse() ?? [],
+      missing: states.reverse().flatMap(({ missing }) => missing),
       live,
       bytesMax: kind.mergedBytesMax ?? mergedBytesMax,
     };
   });
+}
+
+interface PeriodState {
+  readonly hours: readonly number[];
+  /** The segment that queries use. */
+  readonly segment: RollUpSegment | undefined;
+  /** Alternatives, of which the first that is due is built. */
+  readonly missing: readonly WantedHours[];
+}
+
+/** Long jobs add spans to past hours all the time. Meanwhile, a roll-up of the earlier files serves such an hour. */
+function withLateFiles(period: WantedHours, files: readonly SpanFile[], built: readonly RollUpSegment[]): PeriodState {
+  const { hours } = period;
+  const rowsOf = (some: readonly SpanFile[]): number => some.reduce((sum, { rows }) => sum + rows, 0);
+  const ordered = withDigests(files.map((file) => ({ ...file, hash: rangeOf(file)[2] })));
+  const covering = findCovering(ordered, hours, built);
+  const segment = covering?.segment;
+  let room = lateShareMax * rowsOf(files);
+  if (covering && rowsOf(covering.added) <= room) return { hours, segment, missing: [{ ...period, isCovered: true }] };
+  const last = ordered.findLastIndex(({ rows }) => {
+    room -= rows;
+    return room < 0;
+  });
+  const leftOut = new Set(ordered.slice(last + 1).map(({ id }) => id));
+  const earlier = last >= 0 && leftOut.size > 0 ? [{ hours, digest: ordered[last]!.digest, leftOut }] : [];
+  return { hours, segment, missing: [period, ...earlier] };
 }
 
 /** Whether a segment has hours whose rows have changed or are gone. */
@@ -116,28 +160,34 @@ interface Seen {
   outcome: 'built' | 'declined' | 'failed' | undefined;
 }
 
+const keyOf = ({ hours, leftOut }: WantedHours): string => `${hours}${leftOut ? ' in part' : ''}`;
+
 /** Remembers since when hours have had their files, so that they aren't rolled up while they still change. */
 export class HourHistory {
-  /** By the list of hours. */
   readonly #seen = new Map<string, Seen>();
 
   /** The time from which some hours should be rolled up. It is infinite if the same files were declined. */
-  buildTimeMs({ hours, digest }: WantedHours, { nowMs, roundMs, isCompacting }: Pace): number {
-    const before = this.#seen.get(`${hours}`);
+  buildTimeMs(wanted: WantedHours, { nowMs, roundMs, isCompacting }: Pace): number {
+    const { hours, digest, isCovered, leftOut } = wanted;
+    const before = this.#seen.get(keyOf(wanted));
     const seen: Seen =
       before?.digest === digest
         ? before
         : { day: dayOf(hours[0]!), digest, sinceMs: nowMs, outcome: before?.outcome && 'built' };
-    this.#seen.set(`${hours}`, seen);
+    this.#seen.set(keyOf(wanted), seen);
     if (seen.outcome === 'declined') return Number.POSITIVE_INFINITY;
     const endMs = (hours.at(-1)! + 1) * hourMs;
-    const rounds = seen.outcome || isCompacting ? patientRounds : 0.5;
+    const rounds = isCovered ? coveredRounds : seen.outcome || isCompacting || leftOut ? patientRounds : 0.5;
     return roundMs === 0 ? endMs : Math.max(endMs + afterEndMs, seen.sinceMs + rounds * roundMs);
   }
 
   /** Records an attempt at hours that `buildTimeMs` has seen. */
-  noteBuild({ hours }: WantedHours, outcome: Seen['outcome'], { nowMs }: Pace): void {
-    Object.assign(this.#seen.get(`${hours}`)!, { outcome, sinceMs: nowMs });
+  noteBuild(wanted: WantedHours, outcome: Seen['outcome'], { nowMs }: Pace): void {
+    Object.assign(this.#seen.get(keyOf(wanted))!, { outcome, sinceMs: nowMs });
+  }
+
+  hasFailed(wanted: WantedHours): boolean {
+    return this.#seen.get(keyOf(wanted))?.outcome === 'failed';
   }
 
   /** Forgets the hours of all other days. */

@@ -11,7 +11,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { earliest, latest, nsPerMs } from '@signaldb/query-kit/time';
-import { indexIdOf } from '@signaldb/side-files/trace-index';
+import { type FileIds, indexIdOf } from '@signaldb/side-files/trace-index';
 import pMap from 'p-map';
 
 export interface SpanFile {
@@ -19,6 +19,8 @@ export interface SpanFile {
   readonly uri: string;
   readonly rows: number;
   readonly bytes: number;
+  /** The sequence number of the commit that added it. */
+  readonly sequence: number;
   /** Bounds of the spans' starts, and of their ends. */
   readonly minMs: number;
   readonly maxMs: number;
@@ -46,17 +48,19 @@ export async function listDataFiles(
   metadata: TableMetadata,
   known: SpanFiles,
   timeColumn = 'start_time',
+  idOf: FileIds = indexIdOf,
 ): Promise<SpanFiles> {
   const snapshot = currentSnapshot(metadata);
   const manifests = (snapshot ? await reader.list(snapshot, metadata) : []).filter(({ content }) => content === 'data');
   const [start, duration] = [fieldIdOf(metadata, timeColumn), fieldIdOf(metadata, 'duration_ns')];
-  function describe(file: DataFile, stamp: string | undefined): SpanFile {
+  function describe(file: DataFile, stamp: string | undefined, sequence: number): SpanFile {
     const maxMs = msOf(file['upper-bounds']?.get(start), latest) + 1;
     return {
-      id: indexIdOf(file['file-path'], stamp),
+      id: idOf(file['file-path'], stamp),
       uri: file['file-path'],
       rows: file['record-count'],
       bytes: file['file-size-in-bytes'],
+      sequence,
       minMs: msOf(file['lower-bounds']?.get(start), earliest),
       maxMs,
       endMs: maxMs + Math.max(0, msOf(file['upper-bounds']?.get(duration), 0n)) + 1,
@@ -70,7 +74,7 @@ export async function listDataFiles(
     if (known.has(id)) return [id, known.get(id)!];
     const entries = await reader.entries(manifest, metadata, [start, duration]);
     const live = entries.filter(({ status }) => status !== 'deleted');
-    return [id, live.map((entry) => describe(entry.file, fileStampOf(entry)))];
+    return [id, live.map((entry) => describe(entry.file, fileStampOf(entry), entry.fileSequenceNumber))];
   }
   return new Map(await pMap(manifests, filesOf, { concurrency: manifestsAtOnce }));
 }

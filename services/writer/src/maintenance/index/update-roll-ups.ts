@@ -33,6 +33,8 @@ export interface RollUpVisit {
   readonly isManual: boolean;
   /** See `Pace`. */
   readonly isCompacting?: boolean;
+  /** Gets the number of hours that ended over an hour ago and still wait for a roll-up, also after a failure. */
+  readonly onMissing?: (hours: number) => void;
 }
 
 interface Day extends DayPlan {
@@ -86,12 +88,15 @@ export async function countMissingHours(context: MaintenanceContext, table: Main
 }
 
 /**
- * Rolls up hours and merges segments for a limited time. Returns when there is more to do, which may be never.
+ * Rolls up hours and merges segments for a limited time. Returns when there is more to do, which may be never, and
+ * whether an hour waits after a failure.
  * @throws ObjectStoreError, CatalogError, NoRoomError
  */
-export async function updateRollUps(visit: RollUpVisit): Promise<{ readonly dueInMs: number }> {
+export async function updateRollUps(
+  visit: RollUpVisit,
+): Promise<{ readonly dueInMs: number; readonly hasFailed: boolean }> {
   const { context, table, isManual, isCompacting = false } = visit;
-  if (!hasRollUps(table)) return { dueInMs: Number.POSITIVE_INFINITY };
+  if (!hasRollUps(table)) return { dueInMs: Number.POSITIVE_INFINITY, hasFailed: false };
   const days = await planTable(visit);
   const pace = { nowMs: context.now(), roundMs: isManual ? 0 : context.config.maintenanceIntervalMs, isCompacting };
   const untilMs = performance.now() + updateMsMax;
@@ -101,17 +106,24 @@ export async function updateRollUps(visit: RollUpVisit): Promise<{ readonly dueI
     await updateDay(visit, day, pace, untilMs).catch((error) => errors.push(error));
     context.stopping.throwIfAborted();
   }
+  const waiting = days.flatMap(({ missing, history }) =>
+    missing.filter((one) => !one.isCovered && history.buildTimeMs(one, pace) < Infinity).flatMap(({ hours }) => hours),
+  );
+  visit.onMissing?.(new Set(waiting.filter((hour) => (hour + 2) * hourMs <= pace.nowMs)).size);
   await publish(visit, days);
   if (errors.length > 0) throw errors[0];
   const dueMsOf = (day: Day): number =>
     Math.min(nextMerge(day, pace).atMs, ...day.missing.map((hours) => day.history.buildTimeMs(hours, pace)));
-  return { dueInMs: Math.min(...days.map(dueMsOf)) - pace.nowMs };
+  const hasFailed = days.some(({ missing, history }) => missing.some((hours) => history.hasFailed(hours)));
+  return { dueInMs: Math.min(...days.map(dueMsOf)) - pace.nowMs, hasFailed };
 }
 
 /** Changes the day's plan to the state after the work. */
 async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: number): Promise<void> {
   const { kind, history, missing, live } = day;
-  const due = missing.filter((hours) => history.buildTimeMs(hours, pace) <= pace.nowMs);
+  const due = missing
+    .filter((hours) => history.buildTimeMs(hours, pace) <= pace.nowMs)
+    .filter(({ hours }, i, all) => hours[0] !== all[i - 1]?.hours[0]);
   if (due.length > 0 && performance.now() < untilMs) {
     await using writer = new RollUpWriter(visit.context, visit.table, kind);
     const files = [...visit.notes.manifests.values()].flat();
@@ -119,16 +131,19 @@ async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: numb
     try {
       while (due.length > 0 && performance.now() < untilMs) {
         history.noteBuild(due[0]!, 'failed', pace);
-        await writer.addHours(due[0]!, files);
+        await writer.addHours(
+          due[0]!,
+          files.filter(({ id }) => !due[0]!.leftOut?.has(id)),
+        );
         tried.push(due.shift()!);
       }
     } finally {
       const added = asLive(await writer.finish());
-      live.push(...added);
-      for (const one of tried) {
-        history.noteBuild(one, added[0]?.hours.includes(one.hours[0]!) ? 'built' : 'declined', pace);
-        missing.splice(missing.indexOf(one), 1);
-      }
+      const isBuilt = (hour: number): boolean => added[0]?.hours.includes(hour) ?? false;
+      const others = live.map(({ segment, hours }) => ({ segment, hours: hours.filter((hour) => !isBuilt(hour)) }));
+      live.splice(0, live.length, ...others.filter(({ hours }) => hours.length > 0), ...added);
+      for (const one of tried) history.noteBuild(one, isBuilt(one.hours[0]!) ? 'built' : 'declined', pace);
+      missing.splice(0, missing.length, ...missing.filter((one) => !tried.includes(one) && !isBuilt(one.hours[0]!)));
     }
   }
   if (due.length === 0 && performance.now() < untilMs)
@@ -173,8 +188,8 @@ async function publish({ context, table, notes }: RollUpVisit, days: readonly Da
   const listed = new Set(notes.root?.rollUps);
   const relisted = [...notes.manifests].flatMap(([id, files]) => (notes.root?.hours?.[id] ? [] : files));
   const isSame = rollUps.length === listed.size && rollUps.every((segment) => listed.has(segment));
-  if (!isSame || (rollUps.length > 0 && relisted.length >= relistedMin))
-    await commitRoot(context, table, notes, { rollUps });
+  const isStale = relisted.length >= relistedMin || notes.root?.location === undefined;
+  if (!isSame || (rollUps.length > 0 && isStale)) await commitRoot(context, table, notes, { rollUps });
 }
 
 /** Commits a root whose roll-ups have nothing of files that have left the table. */

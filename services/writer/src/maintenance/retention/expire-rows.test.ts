@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import { pushScope } from '@signaldb/loki-streams';
 import { openStream, sealed, timeOfSpans } from '../../testing/acceptor.ts';
 import { openDuckDbReader } from '../../testing/duckdb.ts';
@@ -13,6 +13,8 @@ beforeEach(async () => {
   harness = await openHarness({ now: () => timeOfSpans() + shiftMs });
 });
 afterEach(() => harness.close());
+const reader = await openDuckDbReader();
+afterAll(() => reader.close());
 
 /** By name: the severity, and the attribute `team`. A number doesn't fit the column, so it is in the overflow. */
 const items: Record<string, readonly [severity: number, team?: string | number]> = {
@@ -60,30 +62,34 @@ async function keptAfter(days: number, { writer }: StartedWriter, table = 'logs'
   await writer.maintain();
   const files = await harness.files('default', table);
   if (files.length === 0) return '';
-  const reader = await openDuckDbReader();
   const sql = `SELECT ${table === 'logs' ? 'event_name' : 'name'} FROM FILES ORDER BY 1`;
-  return (await reader.query(files, sql).finally(() => reader.close())).flat().join(' ');
+  return (await reader.query(files, sql)).flat().join(' ');
 }
 
 const all = 'audit debug info overflow without';
 
 it.each([
   ['*=30d, */logs=3d where severity_number BETWEEN 1 AND 8', { 2.9: all, 4: 'info overflow', 31: '' }],
-  ["*/logs=3d where log.team != 'audit'", { 4: 'audit overflow without', 999: 'audit overflow without' }],
+  ["*/logs=3d where log.team != 'audit'", { 4: 'audit without', 999: 'audit without' }],
   ['*/logs=3d where log.team IS NULL', { 4: 'audit debug info overflow' }],
-  ["*=30d, */logs=1y where log.team = 'audit'", { 29: all, 31: 'audit overflow without', 366: '' }],
+  ["*=30d, */logs=1y where log.team = 'audit'", { 29: all, 31: 'audit without', 366: '' }],
   [
     "*=30d, */logs=3d where severity_number < 9, */logs=forever where log.team IS NOT DISTINCT FROM 'audit'",
-    { 4: 'audit info overflow', 31: 'audit overflow', 999: 'audit overflow' },
+    { 4: 'audit info overflow', 31: 'audit', 999: 'audit' },
   ],
   // A condition for all tenants keeps rows from the tenant's shorter one, and removes none of the tenant's others.
   [
     "default/*=90d, default/logs=3d where severity_number < 9, */logs=30d where event_name IN ('audit', 'info')",
     { 4: 'audit info overflow', 31: 'info overflow' },
   ],
+  // Values are converted to the test's type. Numbers aren't ordered as strings.
+  ['*/logs=3d where log.team = 7', { 4: 'audit debug info without' }],
+  ["*/logs=3d where log.team IN ('7', 'audit')", { 4: 'debug info without' }],
+  ['*/logs=3d where log.team > 5', { 4: 'audit debug info without' }],
+  ["*/logs=3d where log.team > 'b'", { 4: 'audit overflow without' }],
   // A misspelt attribute, and one of another type.
   ["*=30d, */logs=1y where log.taem IS NOT DISTINCT FROM 'audit'", { 31: all }],
-  ['*/logs=3d where log.taem IS NULL OR NOT log.team = 1', { 4: all }],
+  ['*/logs=3d where log.taem IS NULL OR NOT log.team = 7', { 4: all }],
 ])('%s', async (retention, expected) => {
   const started = await harness.start({ ...still, retention });
   await write(started, 'logs');
@@ -143,4 +149,38 @@ it('goes by the age of each file, also within one commit', async () => {
   await send(started, 'logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }, 'first');
   expect(await keptAfter(3.05, started)).toBe('hour-2');
   expect(await keptAfter(3.15, started)).toBe('');
+});
+
+it('tests an attribute for which the table has no room', async () => {
+  const started = await harness.start({ ...still, retention: "*/logs=3d where log.personal = 'yes'" });
+  const others = Array.from({ length: 200 }, (_, i) => ({ key: `other.${i}`, value: { stringValue: 'x' } }));
+  const logRecords = ['yes', 'no', undefined].map((stringValue) => ({
+    timeUnixNano: `${timeOfSpans()}000000`,
+    eventName: stringValue ?? 'without',
+    attributes: [...others, ...(stringValue ? [{ key: 'personal', value: { stringValue } }] : [])],
+  }));
+  await send(started, 'logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }, 'first');
+  expect(await keptAfter(4, started)).toBe('no without');
+});
+
+const [text, integer] = [(stringValue: string) => ({ stringValue }), (intValue: number) => ({ intValue })];
+
+it.each<[string, object[][], string]>([
+  ['= true', [[text('True')], [text('false')], [text('maybe')], [{ boolValue: true }], [integer(1)]], '0 2 3 4'],
+  ['= 1.10', [[text('1.10')], [text('1.2')], [text('v1')], [{ doubleValue: 1.1 }], [integer(1)]], '0 2 3'],
+  ["IN ('7', '1.10')", [[integer(7)], [integer(8)], [{ doubleValue: 1.1 }], [text('7')], [text('x')]], '0 2 3'],
+  [
+    "!= 'dev'",
+    [[text('dev')], [text('prod'), text('dev')], [{ arrayValue: { values: [text('dev')] } }], [{}]],
+    '1 2 3',
+  ],
+])('keeps the rows for which the test %s is true or in doubt', async (test, rows, kept) => {
+  const started = await harness.start({ ...still, retention: `*=3d, */logs=forever where log.key ${test}` });
+  const logRecords = rows.map((values, i) => ({
+    timeUnixNano: `${timeOfSpans()}000000`,
+    eventName: String(i),
+    attributes: values.map((value) => ({ key: 'key', value })),
+  }));
+  await send(started, 'logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }, 'first');
+  expect(await keptAfter(4, started)).toBe(kept);
 });

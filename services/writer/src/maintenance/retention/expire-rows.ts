@@ -1,25 +1,23 @@
 // Retention by condition: rewrites the files in which some rows are too old and others aren't.
 import { hash, randomUUID } from 'node:crypto';
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
   changeTable,
   currentSchema,
   type DataFile,
   FilesChangedError,
-  type IcebergSchema,
   type PlannedFile,
   planFiles,
   planManifests,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { DamagedFileError } from '@signaldb/parquet';
-import { holdOf, retainedSignalOf, type SignalTable, timeColumnOf } from '@signaldb/tables';
+import { holdOf, retainedSignalOf, timeColumnOf } from '@signaldb/tables';
 import { NotRewritableError } from '../../files/foreign-files.ts';
-import { attributePrefixOf, icebergKinds, type Predicate } from '../../retention-condition.ts';
+import type { Predicate } from '../../retention-condition.ts';
 import { agesOf, parseRetentionRules, type RowAges } from '../../retention-rules.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { guessedLevelSql, levelColumns } from '../conditions/guessed-level.ts';
+import { sqlOf } from '../conditions/retention-test.ts';
 import { countRowsOf } from '../count-rows.ts';
 import { noteDamage } from '../note-damage.ts';
 import { rewriteFiles } from '../rewrite/rewrite-files.ts';
@@ -48,32 +46,6 @@ export function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate
     const longer = tests.filter((test) => test.ageMs > ageMs).map(({ sql }) => `${sql} IS FALSE`);
     return { ageMs, where: [ageMs >= defaultMs ? 'TRUE' : `(${passed.join(' OR ')})`, ...longer].join(' AND ') };
   });
-}
-
-/**
- * A predicate is unknown (NULL) if its column is missing or has another type, or if the row's value is in the overflow
- * or was guessed.
- */
-export function sqlOf(
-  { column, kind, test }: Predicate,
-  schema: IcebergSchema,
-  table: SignalTable,
-  problems: Set<string>,
-) {
-  const type = schema.fields.find(({ name }) => name === column)?.type;
-  if (type === undefined || (kind !== undefined && kind !== icebergKinds[String(type)])) {
-    problems.add(type === undefined ? `it has no column ${column}` : `its column ${column} doesn't hold ${kind}s`);
-    return 'NULL::BOOLEAN';
-  }
-  let sql = `(${quoteIdentifier(column)} ${test})`;
-  if (levelColumns.includes(column)) {
-    const isGuessed = guessedLevelSql((wanted) => schema.fields.some(({ name }) => name === wanted));
-    sql = `CASE WHEN ${isGuessed} THEN NULL ELSE ${sql} END`;
-  }
-  const prefix = attributePrefixOf(column, table);
-  if (prefix === undefined) return sql;
-  const keys = `[entry.key FOR entry IN ${prefix}_overflow]`;
-  return `CASE WHEN list_contains(${keys}, ${quoteLiteral(column.slice(prefix.length + 1))}) THEN NULL ELSE ${sql} END`;
 }
 
 export interface ExpireRowsOptions {

@@ -3,7 +3,8 @@ import type { IcebergSchema } from '@signaldb/iceberg';
 import type { TableRetention } from '@signaldb/protocol/admin-actions';
 import { signalTableOf } from '@signaldb/tables';
 import { parseCondition } from '../../retention-condition.ts';
-import { sqlOf, stagesOf } from './expire-rows.ts';
+import { sqlOf } from '../conditions/retention-test.ts';
+import { stagesOf } from './expire-rows.ts';
 
 /** Iceberg's names of the types of SQL that a condition can test. */
 const icebergTypes = [

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { appendFiles, planFiles, removeFiles } from '@signaldb/iceberg';
-import { createLogger } from '@signaldb/runtime';
+import { createLogger, createMetrics } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../../config.ts';
 import { maintainedTable } from '../../table/maintained-table.ts';
 import { type Harness, openHarness } from '../../testing/harness.ts';
 import { openListedTables } from '../../testing/listed-tables.ts';
 import { withTools } from '../tools.ts';
+import { backlogFigures, watchBacklog } from './backlog.ts';
 import { isDue, maintainTable } from './maintain-table.ts';
 import { type MaintainOptions, maintainTables } from './manual.ts';
 import { Visits } from './visits.ts';
@@ -82,6 +83,32 @@ it.each(['files', 'properties'])('a commit of %s during a visit makes another vi
       expect(isDue(table, visits)).toBe(false);
     },
   );
+});
+
+it('a step is behind from its first failure until it has finished its work', async () => {
+  const { catalog, store } = harness;
+  const config = { ...writerConfig.parse({}), encoderThreads: 0, orphanIntervalMs: 0.001, deleteGraceMs: 0 };
+  const data = { config, catalog, store, logger: createLogger({ level: 'silent' }), now: () => nowMs };
+  await withTools({ ...data, signal: new AbortController().signal }, async (context) => {
+    const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
+    const visits = new Visits(0);
+    const tables = [{ tenant: 'default', name: 'own', visits }];
+    const metrics = createMetrics();
+    watchBacklog(metrics, () => tables);
+    const list = () => {
+      throw new Error('the store is away');
+    };
+    const fail = () =>
+      expect(maintainTable({ ...context, store: { ...store, list } }, table, visits)).rejects.toThrow();
+    await fail();
+    visits.behindSinceMs.set('orphans', visits.behindSinceMs.get('orphans')! - 1_000_000_000);
+    await fail();
+    expect(backlogFigures(tables)).toEqual({ 'maintenance_behind.orphans of default.own': expect.closeTo(1e6, -3) });
+    expect(await metrics.registry.metrics()).toMatch(/behind_seconds{table="user",step="orphans"} 100\d{4}\n/);
+    await maintainTable(context, table, visits);
+    expect(backlogFigures(tables)).toEqual({});
+    expect(await metrics.registry.metrics()).not.toContain('behind_seconds{');
+  });
 });
 
 const isStored = () =>

@@ -28,9 +28,12 @@ export async function maintainTable(
   visits.behind.clear();
   for (const [name, step] of Object.entries(steps)) {
     if (step.isDue?.(visit) === false) continue;
+    // A step that hangs or fails is behind too.
+    if (!visits.behindSinceMs.has(name)) visits.behindSinceMs.set(name, performance.now());
     try {
-      const { hasMore, isUnsettled } = await step.apply(visit);
+      const { hasMore, isBehind, isUnsettled } = await step.apply(visit);
       if (hasMore) visits.behind.add(name);
+      else if (!isBehind) visits.behindSinceMs.delete(name);
       if (hasMore || isUnsettled) isSettled = false;
     } catch (error) {
       const warning = step.warningFor?.(error);

@@ -13,6 +13,7 @@ import { SavedDeletions } from '../cleanup/saved-deletions.ts';
 import { countExpiring } from '../cleanup/snapshots.ts';
 import { type FailedTries, restoreSetAside } from '../restore-set-aside.ts';
 import { TableSizes } from '../retention/table-sizes.ts';
+import type { TableBacklog } from './backlog.ts';
 import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
 import { createLane, inLanes, type Lane } from './lanes.ts';
@@ -23,6 +24,8 @@ import { Visits } from './visits.ts';
 export interface Maintenance {
   /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */
   run(): Promise<void>;
+  /** The visited tables for which this writer is still responsible. */
+  backlog(): TableBacklog[];
   close(): Promise<void>;
 }
 
@@ -62,6 +65,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
   const saved = space.dir === undefined ? undefined : new SavedDeletions(own, join(dataDir, 'deletions.json'));
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
+  const namesOfVisits = new WeakMap<Visits, Pick<TableBacklog, 'tenant' | 'name'>>();
 
   const failed: FailedTries = new Map();
   /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
@@ -183,6 +187,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     const uuid = table.state.metadata['table-uuid'];
     const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
     visits.set(uuid, known);
+    namesOfVisits.set(known, { tenant: table.tenant, name: table.name });
     known.behind.clear();
     // A compaction that has failed for lack of space must not delay the retention that would free some.
     const isPaused =
@@ -196,7 +201,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       await saved?.resume(table);
       const current = sizes.configFor(space.configOf(table.state.signal !== undefined));
       const canFree =
-        sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
+        sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state, current, context.now()) > 0);
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
       if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
       await context.guard.room(stopping);
@@ -249,6 +254,13 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       next ??= runAnew();
       return next;
     },
+    backlog: () =>
+      [...visits].flatMap(([uuid, own]) => {
+        const { tenant, name } = namesOfVisits.get(own)!;
+        if (isOwn(tenant, name) && !dropped.has(uuid)) return { tenant, name, visits: own };
+        own.behindSinceMs.clear();
+        return [];
+      }),
     async close() {
       clearInterval(rounds);
       checks?.close();

@@ -24,6 +24,8 @@ export interface StepCount {
 interface Applied {
   /** Whether the step has stopped at a limit, and should be applied again at once. */
   readonly hasMore?: boolean;
+  /** Whether work is overdue, although it can't go on at once. */
+  readonly isBehind?: boolean;
   /** Whether the next visit may find work, even if nothing is committed until then. */
   readonly isUnsettled?: boolean;
   /** Set if the result may differ from the plan. */
@@ -54,7 +56,8 @@ async function expire({ context, table, visits, expiringMsMax: msMax = Infinity 
   const byCondition = await expireRows(context, table, { checked, msMax, isDryRun, removed: expired.files });
   const isRelevant = byCondition.rows > 0 || byCondition.problems.length > 0;
   const counted: StepCount = { count: expired.files.length, bytes: expired.bytes, ...(isRelevant && { byCondition }) };
-  return { counted, isUnsettled: counted.count > 0 || byCondition.files > 0 || byCondition.hasMore };
+  const isBehind = byCondition.hasMore;
+  return { counted, isBehind, isUnsettled: counted.count > 0 || byCondition.files > 0 || isBehind };
 }
 
 const retention: Step = {
@@ -65,7 +68,7 @@ const retention: Step = {
     if (problems)
       warnRarely(
         visit,
-        'a retention rule with a condition cannot be applied, so rows are kept',
+        'a retention rule with a condition cannot be applied to all rows, so some may be kept',
         new RangeError(problems),
       );
     return applied;
@@ -105,8 +108,19 @@ const rollUps: Step = {
       compaction: { isManual },
     } = visits;
     const isCompacting = visits.behind.has('compaction');
-    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isManual, isCompacting });
-    return { hasMore: dueInMs <= 0, isUnsettled: dueInMs < soonMs };
+    const onMissing = (hours: number): void => {
+      visits.hoursWithoutRollUps = hours;
+    };
+    const { dueInMs, hasFailed } = await updateRollUps({
+      context,
+      table,
+      notes,
+      histories,
+      isManual,
+      isCompacting,
+      onMissing,
+    });
+    return { hasMore: dueInMs <= 0, isBehind: hasFailed, isUnsettled: dueInMs < soonMs };
   },
   warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
 };
@@ -116,7 +130,7 @@ const warningOfDamage = (error: unknown): string | false =>
 
 function expiringSnapshots({ context, table, visits }: Visit): number {
   const delayMs = visits.compaction.isManual ? 0 : expiryDelayMs(context, table);
-  return countExpiring(table.state.metadata, context.config, context.now() - delayMs);
+  return countExpiring(table.state, context.config, context.now() - delayMs);
 }
 
 const snapshots: Step = {

@@ -23,7 +23,7 @@ const paces: Readonly<Record<DiskPressure, Pace>> = {
 
 const warningIntervalMs = 3_600_000;
 
-const isDefault = (config: WriterConfig, key: 'snapshotsMin' | 'snapshotAgeMsMax' | 'deleteGraceMs'): boolean =>
+const isDefault = (config: WriterConfig, key: 'snapshotAgeMsMax' | 'deleteGraceMs'): boolean =>
   config[key] === writerConfig.shape[key].parse(undefined);
 
 /**
@@ -35,7 +35,6 @@ export function withLittleSpace(config: WriterConfig, space: DiskSpace, isSignal
   const { graceMs } = paces[space.pressure];
   return {
     ...config,
-    ...(isSignal && isDefault(config, 'snapshotsMin') && { snapshotsMin: 1 }),
     ...(isSignal && isDefault(config, 'snapshotAgeMsMax') && { snapshotAgeMsMax: graceMs }),
     combineBytesMax: space.freeBytes / freeBytesPerSortedByte,
   };

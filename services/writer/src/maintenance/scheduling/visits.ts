@@ -14,6 +14,9 @@ export class Visits {
   done: string | undefined;
   /** The steps that the last visit has stopped at a limit. */
   readonly behind = new Set<string>();
+  /** By `performance.now()`, since when a step has stopped at a limit or failed in every visit. */
+  readonly behindSinceMs = new Map<string, number>();
+  hoursWithoutRollUps = 0;
   /** When the last search for old rows and snapshots was, by `performance.now()`. */
   lookedMs = Number.NEGATIVE_INFINITY;
   /** When the next search of the table's folder is, by `performance.now()`. */

@@ -1,0 +1,168 @@
+// The registry counts live series by the hashes of their sources. Requests are read for names only after one has grown.
+import { namespaceKey, type RequestSeries, type SampledSeries, type SeriesRegistry } from '@signaldb/otlp-rows';
+import { type RowSource, type SourceFigure, sourceFigure } from '@signaldb/protocol';
+import { spread, valueCountsOf } from '../limits/worst-label.ts';
+import { endingTicks, floodFactor, nextUsual, reportedMax, tickSeconds } from './thresholds.ts';
+
+/** A flood adds at least this many series, and this share of the tenant's usual number. */
+const growthMin = 2000;
+const shareMin = 0.05;
+/** Smaller sources have no usual number. */
+const trackedMin = 100;
+const readsPerTick = 50;
+/** A label has exploded if it has `valuesMin` values in a sample of at most this size. */
+const sampleSize = 512;
+const valuesMin = 100;
+/** Deployments multiply these labels too, so they are named only if they have made this many series. */
+const deployedLabel = /^(__name__|(exported_)?(instance|pod|node)|k8s.(pod|node).name|service.instance.id)$/;
+const deployedGrowthMin = 20_000;
+/** A flood that has returned may be scraped rarely, so it then ends only after this many ticks. */
+const slowEndingTicks = 13;
+
+/** A metric or a namespace that has grown enough. */
+interface Suspect {
+  count: number;
+  sample: SampledSeries[];
+  /** Set once a label is known to have exploded. */
+  source?: RowSource;
+  /** The ticks since it has last grown. */
+  steadyTicks: number;
+  endingTicks: number;
+  hasEnded: boolean;
+}
+
+/** Finds the metrics and namespaces of one tenant in which a label explodes. */
+export class SeriesFloods {
+  readonly #tenant: string;
+  readonly #registry: SeriesRegistry;
+  /** These two are by the key of a source or a namespace. */
+  readonly #usual = new Map<number, number>();
+  readonly #suspects = new Map<number, Suspect>();
+  #usualTotal = 0;
+  /** The tenant's live series at the last look for suspects. */
+  #lastTotal = 0;
+  #reads = 0;
+  #unnamed: [key: number, suspect: Suspect][] = [];
+
+  constructor(tenant: string, registry: SeriesRegistry) {
+    this.#tenant = tenant;
+    this.#registry = registry;
+  }
+
+  /** Whether the request that was just stored should be passed to `read`. A burst may be over before the next tick. */
+  wantsRequest(): boolean {
+    const growth = this.#registry.liveOf(this.#tenant) - this.#lastTotal;
+    if (growth >= growthMin && growth >= shareMin * this.#lastTotal) this.#findSuspects(this.#counts());
+    return this.#unnamed.length > 0 && this.#reads++ < readsPerTick;
+  }
+
+  /** @param startedMs the Unix time of the acceptor's start. Series with older samples aren't new */
+  read({ sources, newestMs, labelsOf }: RequestSeries, startedMs: number): void {
+    for (const [key, suspect] of this.#unnamed) {
+      const entries = [...sources.keys()].filter((i) => sources[i] === key || namespaceKey(sources[i]!) === key);
+      if (entries.length === 0) continue;
+      suspect.sample.push(...labelsOf(spread(entries, sampleSize / 4)));
+      if (newestMs[entries[0]!]! >= startedMs) this.#name(key, suspect);
+      if (suspect.sample.length < sampleSize) continue;
+      // It has grown by a deployment.
+      this.#usual.set(key, suspect.count);
+      this.#suspects.delete(key);
+    }
+    this.#listUnnamed();
+  }
+
+  /** Requests are read for the largest few, and not for those that have long stopped. */
+  #listUnnamed(): void {
+    this.#unnamed = [...this.#suspects]
+      .filter(([, { source, steadyTicks }]) => !source && steadyTicks < slowEndingTicks)
+      .sort(([, a], [, b]) => b.count - a.count)
+      .slice(0, reportedMax);
+  }
+
+  #name(key: number, suspect: Suspect): void {
+    const { sample, count } = suspect;
+    const valueCounts = valueCountsOf(sample.map(({ labels }) => labels));
+    const [label, values] = valueCounts[0] ?? ['', 0];
+    if (values < valuesMin) return;
+    const followsPods = valueCounts.some(([name, own]) => deployedLabel.test(name) && own >= 0.9 * values);
+    const isBeyondDeployment = count - (this.#usual.get(key) ?? 0) >= deployedGrowthMin && values === sample.length;
+    if (followsPods && !isBeyondDeployment) return;
+    const { namespace, metric } = sample[0]!;
+    suspect.source = {
+      tenant: this.#tenant,
+      signal: 'metrics',
+      namespace,
+      name: key === namespaceKey(key) ? '' : metric,
+      label,
+    };
+    suspect.sample = [];
+  }
+
+  #counts(): Map<number, number> {
+    const counts = new Map<number, number>();
+    this.#registry.sourcesOf(this.#tenant)?.forEach((count, source) => {
+      if (count >= trackedMin) counts.set(source, count);
+      counts.set(namespaceKey(source), (counts.get(namespaceKey(source)) ?? 0) + count);
+    });
+    return counts;
+  }
+
+  #findSuspects(counts: ReadonlyMap<number, number>): void {
+    const hasGrown = (key: number): boolean => {
+      const [count, usual] = [counts.get(key) ?? 0, this.#usual.get(key) ?? 0];
+      return count >= floodFactor * usual && count - usual >= Math.max(growthMin, shareMin * this.#usualTotal);
+    };
+    const grown = new Set([...counts.keys()].filter(hasGrown));
+    for (const key of [...grown]) if (key !== namespaceKey(key)) grown.delete(namespaceKey(key));
+    for (const key of this.#suspects.keys()) if (!grown.has(key)) this.#suspects.delete(key);
+    for (const key of grown) {
+      const count = counts.get(key)!;
+      const suspect = this.#suspects.get(key) ?? { count, sample: [], steadyTicks: 0, endingTicks, hasEnded: false };
+      if (count >= suspect.count + trackedMin) suspect.steadyTicks = 0;
+      suspect.count = count;
+      this.#suspects.set(key, suspect);
+    }
+    this.#lastTotal = this.#registry.liveOf(this.#tenant);
+    this.#listUnnamed();
+  }
+
+  /** @param isRejected whether a limit has lately rejected series of a source, which then can't grow */
+  tick(isLearning: boolean, isRejected: (source: RowSource) => boolean): void {
+    const counts = this.#counts();
+    const flooded = new Set(
+      [...this.#suspects].flatMap(([key, { source }]) => (source ? [key, namespaceKey(key)] : [])),
+    );
+    const learn = (usual: number, count: number, isFlood: boolean): number =>
+      isLearning && !isFlood ? Math.max(usual, count) : nextUsual(usual, count, isFlood);
+    for (const key of new Set([...counts.keys(), ...this.#usual.keys()])) {
+      const count = counts.get(key) ?? 0;
+      const usual = learn(this.#usual.get(key) ?? 0, count, flooded.has(key));
+      if (Math.max(usual, count) >= trackedMin) this.#usual.set(key, usual);
+      else this.#usual.delete(key);
+    }
+    this.#usualTotal = learn(this.#usualTotal, this.#registry.liveOf(this.#tenant), flooded.size > 0);
+    this.#findSuspects(counts);
+    this.#reads = 0;
+    for (const [key, suspect] of this.#suspects) {
+      const isGrowing = suspect.steadyTicks++ < suspect.endingTicks;
+      // Its series stay live for minutes after their last samples.
+      const isSent = (): boolean =>
+        this.#registry.sampledWithin(this.#tenant, key, suspect.endingTicks * tickSeconds) >=
+        (this.#usual.get(key) ?? 0) + growthMin / 2;
+      const goesOn = !suspect.source || isGrowing || isRejected(suspect.source) || isSent();
+      if (goesOn && suspect.hasEnded && !isGrowing) suspect.endingTicks = slowEndingTicks;
+      suspect.hasEnded = !goesOn;
+    }
+  }
+
+  figures(): SourceFigure[] {
+    return [...this.#suspects]
+      .filter(([, { source, hasEnded }]) => source && !hasEnded)
+      .sort(([, a], [, b]) => b.count - a.count)
+      .slice(0, reportedMax)
+      .flatMap(([key, { source, count }]) => {
+        const usual = this.#usual.get(key) ?? 0;
+        return [sourceFigure('growth', source!, count - usual), sourceFigure('usual', source!, usual)];
+      });
+  }
+}
