@@ -28,6 +28,10 @@ export const runnerConfig = defineConfig({
     .describe(
       'Kinds of Kubernetes objects, such as ServiceMonitor, of which `status` lists those that nothing acts on',
     ),
+  kubernetesMonitorLabels: z
+    .array(z.string())
+    .default([])
+    .describe('For these checks: the labels by which the scraper selects monitors, each as `name=value`'),
   kubernetesSecretNamespaces: z
     .array(z.string())
     .default([])

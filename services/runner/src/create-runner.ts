@@ -15,6 +15,7 @@ import { settingsApplier } from './manage/apply-settings.ts';
 import { readOwnPipelines } from './manage/own-pipelines.ts';
 import { Supervisor } from './manage/supervisor.ts';
 import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
+import { ClusterStorage } from './rules/cluster-storage.ts';
 import type { RulesConfig } from './rules/config.ts';
 import { startRules } from './rules/start-rules.ts';
 import { checkObjects } from './sources/ignored-objects.ts';
@@ -79,7 +80,9 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const { externalUrl = 'http://localhost:3200' } = deps.rules;
     const rules = opened.add('rules', startRules({ host, config: { ...deps.rules, externalUrl }, logger, metrics }));
     opened.add('dashboards', watchDashboards({ host, config: deps.dashboards, logger, metrics }));
-    const ignored = opened.add('object checks', checkObjects({ host, rules: deps.rules, metrics }));
+    const openStorage = (signal: AbortSignal) =>
+      new ClusterStorage({ host, config: deps.rules, tenant: 'default', retryUntilMs: Date.now() + 60_000, signal });
+    const ignored = opened.add('object checks', checkObjects({ host, rules: deps.rules, metrics, openStorage }));
     const service = actionService([handler, ...rules.handlers]);
     const guard = (open: Partial<FlightService>) => access.internalFlight(open);
     const port = await serveFlight(deps, opened, { role: 'runner', config, service, guard, graceMs: 1000 });

@@ -1,7 +1,7 @@
 export { ownerLabel } from '@signaldb/query-kit/policy';
 export { type Alert, stateOf } from './evaluate/alerts.ts';
 export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
-export { type Neighbours, neighboursIn } from './evaluate/neighbours.ts';
+export { type Neighbours, neighboursIn, sourcesOf } from './evaluate/neighbours.ts';
 export { ownerlessText, ruleOfHistory } from './evaluate/own-alerts.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { allRulesOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
@@ -14,6 +14,7 @@ export {
   UnavailableError,
   type WrittenSample,
 } from './evaluate/storage.ts';
+export { floodRule } from './files/flood-rule.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export {
@@ -34,6 +35,7 @@ export {
   type DueAlert,
   dueAlerts,
   isAccepted,
+  type MessageFormat,
   messagesOf,
   type Occasion,
   type ReceiverKind,

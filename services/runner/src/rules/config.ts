@@ -45,7 +45,7 @@ export const rulesConfig = defineConfig({
     .default([])
     .meta({ secret: true })
     .describe(
-      'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format. Tokens and headers are given as for Alertmanagers',
+      'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format. Tokens and headers are given as for Alertmanagers, and so is #alerts_per_message=N',
     ),
   heartbeatUrl: receiverUrl(/^https?:\/\//i, 'https://example.org/ping')
     .optional()
@@ -53,6 +53,14 @@ export const rulesConfig = defineConfig({
     .describe(
       'The URL of a service that pages when it isn’t called. It is called every 30 s while the alert Watchdog with the label heartbeat=signaldb fires',
     ),
+  proxyUrl: httpUrl(/^https?:\/\/(?:[^/?#%\s]|%[0-7][\da-f])+\/?$/i, 'http://user:password@proxy:3128')
+    .optional()
+    .meta({ secret: true })
+    .describe('The HTTP proxy for all receivers and the heartbeat'),
+  noProxy: z
+    .array(z.string().regex(/^(?:(?:\*?\.)?[\w-][\w.-]*|\[[\da-f:]+\])$/i, 'expected a host or domain without a port'))
+    .default(['localhost', '127.0.0.1', 'svc', 'cluster.local'])
+    .describe('The hosts and domains that are reached without rules.proxyUrl'),
   repeatIntervalMs: z
     .number()
     .int()
@@ -82,7 +90,7 @@ export const rulesConfig = defineConfig({
     .max(300_000)
     .default(300_000)
     .describe(
-      'The longest time between two attempts of your senders. Rules wait at most this long while most senders are silent',
+      'The longest time between two attempts of your senders. Rules wait at most this long after an outage, or while all senders are silent',
     ),
   removalGraceMs: z
     .number()

@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { unescape as decodePercents } from 'node:querystring';
+import { alertsPerMessageMax } from '@signaldb/protocol';
 import { callerDir } from '@signaldb/runtime';
 
 interface Header {
@@ -31,15 +32,24 @@ function parseHeader(option: string): Header {
   return { name: name.toLowerCase(), prefix: kind === 'header' ? '' : 'Bearer ', text, isFile: file !== undefined };
 }
 
+/** The one option that is no header. @throws Error if it is invalid */
+export function alertsPerMessageOf(url: string): number {
+  const count = Number(/#(?:.*&)?alerts_per_message=([^&]*)/s.exec(url)?.[1] ?? 1);
+  if (Number.isInteger(count) && count >= 1 && count <= alertsPerMessageMax) return count;
+  throw new Error(`alerts_per_message must be a whole number from 1 to ${alertsPerMessageMax}`);
+}
+
 function parseHeaders(url: string): Header[] {
   const fragment = /#(.*)$/s.exec(url)?.[1] ?? '';
-  return /=|^(?:bearer|header)/i.test(fragment) ? fragment.split('&').map(parseHeader) : [];
+  const options = fragment.split('&').filter((option) => !option.startsWith('alerts_per_message='));
+  return /=|^(?:bearer|header)/i.test(fragment) ? options.map(parseHeader) : [];
 }
 
 /** Why the fragment of a receiver's URL is invalid. Undefined if it is valid. */
 export function credentialsProblem(url: string): string | undefined {
   try {
     parseHeaders(url);
+    alertsPerMessageOf(url);
     return undefined;
   } catch (error) {
     return (error as Error).message;

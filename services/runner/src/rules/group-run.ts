@@ -40,6 +40,8 @@ export interface TenantShare {
   readonly poller: WatermarkPoller;
   /** The watermarks, if this group has to store them. */
   watermarksFor(run: GroupRun): StoredWatermarks | undefined;
+  /** Whether this group raises the tenant's alert about a stalled signal. */
+  reportsWaitFor(signal: string): boolean;
   /** Reads the other groups from the control plane. Resolves to false if that fails. */
   refresh(): Promise<boolean>;
   /** Called when a run has other rules than before, or needs the supervisor's attention. */
@@ -286,6 +288,7 @@ export class GroupRun {
       signal,
       neighbours: this.#neighbours,
       watermarks: poller.watermarks,
+      reportsWaitFor: this.#share.reportsWaitFor,
       now: clock.now,
       overdue: overdue.promise,
       onResults: () => void this.#publish(),

@@ -2,7 +2,8 @@
 import { defaultTenant } from '@signaldb/access';
 import { pause } from '@signaldb/runtime/async';
 import { alertmanagersIn, askEach, type Caller, configTextOf } from './alertmanager/api.ts';
-import { createReceiver, type Receiver } from './receivers.ts';
+import { failureRule } from './delivery/failing-receivers.ts';
+import { createReceiver, RateLimitError, type Receiver } from './receivers.ts';
 import type { RulesHost } from './rules-host.ts';
 
 interface Labelled {
@@ -38,17 +39,38 @@ export async function deliverable<T extends Labelled>(
   return isRouted ? alerts : alerts.filter((alert) => !isHeartbeat(alert));
 }
 
-/** @throws Error if the service doesn't accept the message, or if no Alertmanager could pass a page on */
+/** The receivers of the default tenant, and the ids of those that keep failing. */
+interface Audience {
+  readonly receivers: readonly Receiver[];
+  readonly failingIds: readonly string[];
+}
+
+/** The receivers that would get the alert about a failing one. If there are none, the operators', or else the teams'. */
+function lastResortsIn(receivers: readonly Receiver[]): readonly Receiver[] {
+  const ownerless = receivers.filter(({ saved }) => !saved?.owner);
+  const told = ownerless.filter(
+    ({ saved }) => saved?.matches({ alertname: failureRule.alert, ...failureRule.labels }) ?? true,
+  );
+  return [told, ownerless].find(({ length }) => length > 0) ?? receivers;
+}
+
+/** @throws Error if the service doesn't accept the message, or if nobody could be paged */
 export async function sendHeartbeat(
   service: Receiver,
   { labels }: Labelled,
-  receivers: readonly Receiver[],
+  { receivers, failingIds }: Audience,
   signal: AbortSignal,
 ): Promise<void> {
   const managers = alertmanagersIn(receivers);
   const { results } = await askEach(managers, (manager) => manager.send([], defaultTenant, signal));
   if (managers.length > 0 && results.size === 0)
     throw new Error('the heartbeat is withheld, because no Alertmanager accepts alerts');
+  if (
+    managers.length === 0 &&
+    receivers.length > 0 &&
+    lastResortsIn(receivers).every(({ id }) => failingIds.includes(id))
+  )
+    throw new Error('the heartbeat is withheld, because the receivers accept no notifications');
   const status = 'firing';
   await service.send(
     { version: '4', status, commonLabels: labels, alerts: [{ status, labels }] },
@@ -59,23 +81,25 @@ export async function sendHeartbeat(
 
 /** Calls `rules.heartbeatUrl` while the heartbeat is among the `firing` alerts, until `closing` aborts. */
 export async function keepHeartbeat(
-  { config, receivers, onSent }: RulesHost,
+  { config, onSent }: RulesHost,
   firing: () => readonly Labelled[],
+  audience: () => Promise<Audience>,
   closing: AbortSignal,
 ): Promise<void> {
   if (!config.heartbeatUrl) return;
-  const service = createReceiver('webhook', config.heartbeatUrl);
+  const service = createReceiver('webhook', config.heartbeatUrl, config);
   while (!closing.aborted) {
     const alert = firing().find(isHeartbeat);
     let pauseMs = retryAfterMs;
     try {
       if (alert) {
-        await sendHeartbeat(service, alert, receivers, closing);
+        await sendHeartbeat(service, alert, await audience(), closing);
         onSent(service);
         pauseMs = sendEveryMs;
       }
     } catch (error) {
       if (!closing.aborted) onSent(service, error as Error);
+      if (error instanceof RateLimitError) pauseMs = Math.max(pauseMs, error.retryAfterMs ?? sendEveryMs);
     }
     await pause(pauseMs, closing);
   }

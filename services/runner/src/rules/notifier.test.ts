@@ -10,6 +10,8 @@ import { GroupEvaluator, groupOf, readRuleGroup } from '@signaldb/rules';
 import { rulesConfig } from './config.ts';
 import { Notifier } from './notifier.ts';
 import { receiversOf } from './receivers.ts';
+import { Routing } from './routing.ts';
+import { hostWith } from './testing/saved-routes.ts';
 
 let statuses: number[] = [];
 let requests: { path: string; headers: object; body: unknown }[] = [];
@@ -47,7 +49,10 @@ async function firing(settings: { alertmanagers?: string[]; webhooks?: string[] 
   await evaluate(0, ['a.b', 'c']);
   const seen = { errors: [] as string[], nowMs: 0, isFiringElsewhere: false };
   const notifier = new Notifier(evaluator, {
-    routing: { receivers, wants: () => true, silencesOf: () => [] },
+    routing: new Routing(
+      'default',
+      hostWith([], receivers, () => seen.nowMs),
+    ),
     tenant: 'default',
     site,
     now: () => seen.nowMs,

@@ -1,5 +1,6 @@
 // Delivers the alerts of one group. A slow or failing message delays neither the evaluation nor other messages.
 import {
+  type Alert,
   bodyOf,
   type DueAlert,
   dueAlerts,
@@ -14,12 +15,13 @@ import {
   withhold,
 } from '@signaldb/rules';
 import { WakeUp } from '@signaldb/runtime';
+import type { Gate, Outcome, Queue } from './delivery/gate.ts';
 import { deliverable, heartbeatName } from './heartbeat.ts';
-import { type Receiver, RejectedError } from './receivers.ts';
+import { RateLimitError, type Receiver, RejectedError } from './receivers.ts';
 import type { Routing } from './routing.ts';
 
 export interface NotifierOptions {
-  readonly routing: Pick<Routing, 'receivers' | 'wants' | 'silencesOf'>;
+  readonly routing: Pick<Routing, 'receivers' | 'wants' | 'silencesOf' | 'gateOf'>;
   readonly tenant: string;
   readonly site: Omit<Occasion, 'nowMs' | 'intervalMs' | 'queryOffsetMs'>;
   readonly now: () => number;
@@ -45,21 +47,31 @@ export interface AlertDelivery {
   }[];
 }
 
-/** Retries get only half of a receiver's requests, so that those which hang leave room for new messages. */
-const requestsMax = 8;
-const retriesMax = requestsMax / 2;
 const retryAfterMs = 5000;
-/** After this many failed retries in a row, the receiver seems to be down, and the others wait for the next `notify`. */
-const failedRetriesMax = 50;
+
+interface RuleQueue extends Queue {
+  /** The next message is last. */
+  messages: (readonly DueAlert[])[];
+}
 
 interface Failure {
   readonly atMs: number;
   /** How often the receiver has rejected a message with this alert. */
   readonly rejections: number;
+  readonly firstAtMs: number;
   readonly reason: string;
 }
 
 const idOf = ({ key, alert, status }: DueAlert): string => `${status} ${alert.activeAtMs} ${key}`;
+
+const isCritical = ({ alert, status }: DueAlert): boolean =>
+  status === 'firing' && /^(?:critical|page)$/i.test(labelsOf(alert).severity ?? '');
+
+/** A rule's new alerts go first, then ends and reminders, and then the alerts that have ended undelivered. */
+function rankOf({ alert, status }: DueAlert, receiverId: string): number {
+  if (status === 'resolved' || isAccepted(alert, receiverId)) return 1;
+  return stateOf(alert) === 'firing' ? 0 : 2;
+}
 
 /** The messages to one receiver. They follow from the alerts' receipts, so nothing is lost with this object. */
 class Outbox {
@@ -71,17 +83,15 @@ class Outbox {
   /** The keys of the alerts that are on their way. Messages about one alert stay in order. */
   readonly #sending = new Set<string>();
   #failures = new Map<string, Failure>();
-  /** The next message is last. */
-  #fresh: DueAlert[][] = [];
-  #retries: DueAlert[][] = [];
+  readonly #gate: Gate;
+  readonly #queues = new Map<string, RuleQueue>();
   #requests = 0;
-  #runningRetries = 0;
-  #failedRetries = 0;
   #hasDelivered = false;
   #isClosed = false;
 
   constructor(receiver: Receiver, evaluator: GroupEvaluator, options: NotifierOptions) {
     this.receiver = receiver;
+    this.#gate = options.routing.gateOf(receiver);
     this.#evaluator = evaluator;
     this.#options = options;
   }
@@ -101,7 +111,7 @@ class Outbox {
 
   notify(): void {
     if (this.#isClosed) return;
-    const { kind } = this.receiver;
+    const { id } = this.receiver;
     const occasion = this.#occasion();
     const rules = this.#evaluator.reported.map(({ evaluator, alerts }) => ({ rule: evaluator.rule, alerts }));
     const all = dueAlerts(this.receiver, rules, occasion);
@@ -111,7 +121,7 @@ class Outbox {
     for (const due of all) {
       // The end of a delivered alert is always sent, so that no incident stays open.
       if (due.status === 'firing' && this.#silencesOf(due)?.length !== 0) {
-        withhold(due, this.receiver.id);
+        withhold(due, id);
         continue;
       }
       const failure = this.#failures.get(idOf(due));
@@ -126,40 +136,48 @@ class Outbox {
       ({ rejections }) => rejections,
     );
     this.#failures = failures;
-    this.#fresh = messagesOf(kind, fresh).reverse();
-    this.#retries = [...byRejections]
-      .flatMap(([count, some]) =>
-        messagesOf(
-          kind,
-          some.map(({ due }) => due),
-          count,
-        ),
-      )
-      .reverse();
-    this.#failedRetries = 0;
     this.#hasDelivered = false;
-    this.#startRequests();
+    for (const queue of this.#queues.values()) queue.messages = [];
+    fresh.sort((a, b) => rankOf(a, id) - rankOf(b, id));
+    this.#enqueue(fresh);
+    for (const [rejections, some] of byRejections)
+      this.#enqueue(
+        some.map(({ due }) => due),
+        rejections,
+      );
+    for (const { messages } of this.#queues.values()) messages.reverse();
+    if (this.#queues.size > 0) this.#gate.update(this.#queues.values());
+    if (all.length + this.#requests === 0) this.#queues.clear();
   }
 
-  #startRequests(): void {
-    while (this.#requests < requestsMax && !this.#isClosed) {
-      const mayRetry = this.#runningRetries < retriesMax && this.#failedRetries < failedRetriesMax;
-      const isRetry = this.#fresh.length === 0;
-      const message = isRetry ? mayRetry && this.#retries.pop() : this.#fresh.pop();
-      if (!message) return;
-      void this.#send(message, isRetry);
+  /** `rejections` is set for alerts whose last message has failed. */
+  #enqueue(alerts: readonly DueAlert[], rejections?: number): void {
+    for (const message of messagesOf(this.receiver, alerts, rejections)) {
+      const traits = { isCritical: message.some(isCritical), isRetry: rejections !== undefined };
+      const key = `${traits.isCritical} ${traits.isRetry} ${message[0]!.rule.id}`;
+      const sendNext = (): void => void this.#send(queue);
+      const queue: RuleQueue = this.#queues.get(key) ?? { ...traits, messages: [], sendNext, requests: 0, turn: 0 };
+      this.#queues.set(key, queue);
+      queue.messages.push(message);
     }
   }
 
-  async #send(message: readonly DueAlert[], isRetry: boolean): Promise<void> {
+  #hasOpenAlerts(name: string): boolean {
+    const isOpen = (alert: Alert): boolean => stateOf(alert) === 'firing' && isAccepted(alert, this.receiver.id);
+    return this.#evaluator.reported.some(
+      ({ evaluator, alerts }) => evaluator.rule.name === name && [...alerts.values()].some(isOpen),
+    );
+  }
+
+  async #send(queue: RuleQueue): Promise<void> {
+    const message = queue.messages.pop()!;
     const { tenant, signal, onSent } = this.#options;
     const { receiver } = this;
     const occasion = this.#occasion();
     this.#requests++;
-    if (isRetry) this.#runningRetries++;
     for (const { key } of message) this.#sending.add(key);
-    let isSkipped = false;
-    async function send(): Promise<void> {
+    const hasOpenAlerts = (): boolean => this.#hasOpenAlerts(message[0]!.rule.name);
+    async function send(): Promise<Outcome> {
       const sent = message.some(({ rule }) => rule.name === heartbeatName)
         ? await deliverable(
             receiver,
@@ -167,38 +185,41 @@ class Outbox {
             { tenant, signal },
           )
         : message;
-      if (sent.length > 0) await receiver.send(bodyOf(receiver.kind, sent, occasion), tenant, signal);
-      else isSkipped = true;
+      if (sent.length === 0) return 'skipped';
+      await receiver.send(bodyOf(receiver, sent, occasion, hasOpenAlerts), tenant, signal);
+      return 'accepted';
     }
-    const error = (await send().catch((failure: Error) => failure)) ?? undefined;
+    const { firstAtMs } = this.#failures.get(idOf(message[0]!)) ?? {};
+    const outcome = await send().catch((error: Error) => ({
+      error,
+      rejectedAtMs: error instanceof RejectedError ? firstAtMs : undefined,
+    }));
+    const error = typeof outcome === 'object' ? outcome.error : undefined;
     for (const due of message) {
       this.#sending.delete(due.key);
-      if (error) this.#noteFailure(due, error, occasion.nowMs);
-      else {
+      if (!error) {
         this.#failures.delete(idOf(due));
         recordDelivery(due, receiver.id, occasion.nowMs);
-      }
+      } else if (!(error instanceof RateLimitError)) this.#noteFailure(due, error, occasion.nowMs);
     }
+    if (error instanceof RateLimitError && !this.#isClosed) queue.messages.push(message);
     this.#requests--;
-    if (isRetry) {
-      this.#runningRetries--;
-      this.#failedRetries = error ? this.#failedRetries + 1 : 0;
-    }
     if (signal.aborted) this.close();
-    else if (!isSkipped) onSent(receiver, error);
+    else if (outcome !== 'skipped') onSent(receiver, error);
     // During a burst, the periodic checkpoint has the receipts.
-    if (!error && this.#fresh.length === 0) this.#options.onReceipts();
+    if (!error && queue.messages.length === 0) this.#options.onReceipts();
+    this.#gate.finish(queue, outcome);
     // A delivery can make the next message due, such as the end of an alert that was delivered late.
     this.#hasDelivered ||= !error;
-    this.#startRequests();
-    if (this.#requests === 0 && this.#hasDelivered) this.notify();
+    if (this.#requests === 0 && this.#hasDelivered && queue.messages.length === 0) this.notify();
     if (this.#requests === 0) this.#drained.wake();
   }
 
   #noteFailure(due: DueAlert, error: Error, atMs: number): void {
-    const { rejections = 0 } = this.#failures.get(idOf(due)) ?? {};
+    const { rejections = 0, firstAtMs = atMs } = this.#failures.get(idOf(due)) ?? {};
     this.#failures.set(idOf(due), {
       atMs,
+      firstAtMs,
       rejections: rejections + Number(error instanceof RejectedError),
       reason: error.message,
     });
@@ -207,18 +228,21 @@ class Outbox {
   outcomeOf(due: DueAlert): AlertDelivery['outcomes'][number] | undefined {
     const { receiver } = this;
     const silencedBy = this.#silencesOf(due);
+    const isWaiting = silencedBy?.length === 0 && !isAccepted(due.alert, receiver.id);
     return (
       silencedBy && {
         receiver,
         silencedBy,
         isAccepted: isAccepted(due.alert, receiver.id),
-        failure: this.#failures.get(idOf(due))?.reason,
+        failure: this.#failures.get(idOf(due))?.reason ?? (isWaiting ? this.#gate.reasonForPause : undefined),
       }
     );
   }
 
   close(): void {
     this.#isClosed = true;
+    for (const queue of this.#queues.values()) queue.messages = [];
+    this.#gate.update([]);
   }
 
   async idle(): Promise<void> {

@@ -8,7 +8,7 @@ const nsOf = (ms: number): bigint => BigInt(ms) * 1_000_000n;
 
 /** With `steps`, a PromQL or LogQL query runs at regular times up to its `timeMs`. */
 export function ticketOf(
-  { language, expr: q, timeMs, rangeMs, isRepeated, view, rowsUntilMs, lookbackMs }: RuleQuery,
+  { language, expr: q, timeMs, rangeMs, isRepeated, view, rowsUntilMs }: RuleQuery,
   { tenant, limit }: { readonly tenant: string; readonly limit: number },
   steps?: { readonly startMs: number; readonly stepMs: number },
 ): Ticket {
@@ -16,7 +16,7 @@ export function ticketOf(
   const end = nsOf(timeMs);
   switch (language) {
     case 'promql':
-      return { kind: 'promql', tenant, q, startMs, endMs: timeMs, stepMs, limit, isRepeated, view, lookbackMs };
+      return { kind: 'promql', tenant, q, startMs, endMs: timeMs, stepMs, limit, isRepeated, view };
     case 'logql': {
       const times = { start: nsOf(startMs), end, stepNs: nsOf(stepMs ?? 0) };
       return { kind: 'log_metrics', tenant, q, ...times, seriesMax: limit, isPartialAllowed: false };

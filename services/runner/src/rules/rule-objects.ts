@@ -85,7 +85,8 @@ async function storeObject(
   return problem;
 }
 
-function synchroniserOf(scope: string, rules: RulesHost, closing: AbortSignal) {
+/** Creates the function that brings a scope's stored groups in line with its objects. */
+export function synchroniserOf(scope: string, rules: RulesHost, closing: AbortSignal) {
   const { host, logger, metrics } = rules;
   let known = new Map<string, { readonly stamp: string; readonly problem: string | undefined }>();
 

@@ -6,6 +6,7 @@ import {
   actionHandler,
   alertDeliveries,
   callAction,
+  failingReceivers,
   type ListPart,
   manageSilences,
   previewRule,
@@ -16,6 +17,8 @@ import {
 import type { Metrics } from '@signaldb/runtime';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { systemClock } from './clock.ts';
+import { keepReceiverAlert, readFailingReceivers } from './delivery/failing-receivers.ts';
+import { keepFloodAlert } from './floods/flood-alert.ts';
 import { heartbeatName, keepHeartbeat } from './heartbeat.ts';
 import { createRuleMetrics } from './metrics.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
@@ -81,10 +84,16 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
       .filter(({ record, isFenced }) => record.tenant === defaultTenant && !isFenced)
       .filter(({ evaluator }) => evaluator.group.rules.some(({ name }) => name === heartbeatName))
       .flatMap(({ deliveries }) => deliveries);
+  const audience = async () => ({
+    receivers: (supervisor.routings.get(defaultTenant) ?? rules).receivers,
+    failingIds: (await readFailingReceivers(rules, closing.signal)).map(({ id }) => id),
+  });
+  void keepReceiverAlert(rules, closing.signal);
+  keepFloodAlert(rules, closing.signal);
   const watching = Promise.all([
     watchRuleFiles(rules, closing.signal),
     watchRuleObjects(rules, closing.signal),
-    keepHeartbeat(rules, heartbeats, closing.signal),
+    keepHeartbeat(rules, heartbeats, audience, closing.signal),
   ]);
   return {
     handlers: [
@@ -97,9 +106,13 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
         if (request.kind !== 'list') await succeeds(supervisor.refreshRouting(request.tenant));
         yield* inParts(answer);
       }),
-      actionHandler(testReceiver, async (request, { signal }) =>
-        (await import('./routing.ts')).sendTestMessage(rules, request, signal),
+      // The test alert has to end even if the caller leaves.
+      actionHandler(testReceiver, async (request) =>
+        (await import('./routing.ts')).sendTestMessage(rules, request, closing.signal),
       ),
+      actionHandler(failingReceivers, async function* () {
+        for (const { failing } of supervisor.routings.values()) yield* failing;
+      }),
       actionHandler(alertDeliveries, async function* ({ tenant }, { signal }) {
         const { describeDeliveries } = await import('./alertmanager/deliveries.ts');
         const runs = [...supervisor.runs.values()].filter(

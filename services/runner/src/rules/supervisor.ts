@@ -54,6 +54,11 @@ export class RuleSupervisor {
     stopWatching();
   }
 
+  /** The routing of each tenant that has groups on this runner. */
+  get routings(): Map<string, TenantRules['routing']> {
+    return new Map(Array.from(this.#tenants, ([tenant, { routing }]) => [tenant, routing]));
+  }
+
   /** Reads a tenant's receivers and silences now, if this runner has any of its groups. */
   async refreshRouting(tenant: string): Promise<void> {
     await this.#tenants.get(tenant)?.routing.refresh();

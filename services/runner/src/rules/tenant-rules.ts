@@ -11,6 +11,7 @@ import {
   parseDefinition,
   type RuleGroup,
   type RuleStorage,
+  sourcesOf,
   TenantWatermarks,
 } from '@signaldb/rules';
 import { succeeds } from '@signaldb/runtime/async';
@@ -28,7 +29,7 @@ export type StorageFactory = (options: {
   readonly signal: AbortSignal;
 }) => RuleStorage;
 
-type OwnedRules = Pick<RuleGroup, 'rules' | 'owner'>;
+type OwnedRules = Pick<RuleGroup, 'rules' | 'owner'> & { readonly intervalMs?: number };
 
 /** A record, parsed as far as it was needed. */
 interface StoredGroup {
@@ -83,6 +84,7 @@ export class TenantRules {
       routing: this.routing,
       poller,
       watermarksFor: (own) => (own === [...this.runs].find(hasCheckpoints) ? poller.watermarks.stored : undefined),
+      reportsWaitFor: (signal) => this.#firstReaderOf(signal) === ruleGroupId(claim.record),
       refresh: () => this.#refresh(),
       onChange: () => {
         this.#indexes.clear();
@@ -98,6 +100,15 @@ export class TenantRules {
       this.#refreshedAtMs = -Infinity;
     });
     return run;
+  }
+
+  /** The id of the most frequent group that reads a signal. All runners choose the same one. */
+  #firstReaderOf(signal: string): string | undefined {
+    const readers = [...this.#stored].filter(([, stored]) =>
+      rulesOf(stored).rules.some((rule) => sourcesOf(rule).signals.includes(signal)),
+    );
+    readers.sort(([a, one], [b, other]) => rulesOf(one).intervalMs! - rulesOf(other).intervalMs! || (a < b ? -1 : 1));
+    return readers[0]?.[0];
   }
 
   #schedulerOf(owner: string | undefined): QueryScheduler {

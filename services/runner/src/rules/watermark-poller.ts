@@ -4,17 +4,19 @@ import type { RecentArrivals, ServiceEntry } from '@signaldb/protocol';
 import { type ArrivalReport, observeEveryMs, type TenantWatermarks } from '@signaldb/rules';
 import type { RulesHost } from './rules-host.ts';
 
-function reportOf({ uptimeMs, keptMs, arrivals }: RecentArrivals, nowMs: number): ArrivalReport {
+function reportOf({ uptimeMs, keptMs, arrivals, names, shed = [] }: RecentArrivals, nowMs: number): ArrivalReport {
   return {
     startedMs: nowMs - uptimeMs,
     keptSinceMs: nowMs - keptMs,
     arrivals: arrivals.map(([signal, sender, rows, ageMs, newestAgeMs]) => ({
       signal,
       sender,
+      name: names?.[`${signal} ${sender}`],
       rows,
       atMs: nowMs - ageMs,
       newestMs: nowMs - newestAgeMs,
     })),
+    shed: shed.map(([signal, ageMs]) => ({ signal, atMs: nowMs - ageMs })),
   };
 }
 

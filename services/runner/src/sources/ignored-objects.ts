@@ -1,11 +1,12 @@
 // Finds the objects of the Prometheus operator that nothing acts on. Their owners would otherwise get no error.
 import { resolve } from 'node:path';
 import { type IgnoredObject, ignoredObjectFigures } from '@signaldb/protocol';
+import type { RuleStorage } from '@signaldb/rules';
 import { callerDir, type Metrics } from '@signaldb/runtime';
 import { orAborted, pause } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import type { KubernetesObject } from './kubernetes-api.ts';
-import { monitorProblem } from './monitor-problems.ts';
+import { monitorProblems } from './monitor-problems.ts';
 import { findRuleEvaluators } from './rule-evaluators.ts';
 import { keyOf, tenantOf } from './watch-objects.ts';
 
@@ -14,6 +15,8 @@ interface CheckOptions {
   /** The settings of the watch of PrometheusRule objects. */
   readonly rules: Parameters<typeof tenantOf>[1];
   readonly metrics: Metrics;
+  /** Reads the tenant to which the chart's Collectors send. */
+  openStorage(signal: AbortSignal): Pick<RuleStorage, 'query'>;
 }
 
 type Kind = RunnerHost['config']['kubernetesChecks'][number];
@@ -57,13 +60,13 @@ async function findIgnored(kind: Kind, options: CheckOptions, closing: AbortSign
   const kubeconfig = rules.kubeconfig && resolve(callerDir(), rules.kubeconfig);
   const objects = await (await import('./kubernetes-api.ts')).listAll(kind, kubeconfig);
   if (objects.length === 0) return [];
-  let problemOf: ProblemOf = (object) => monitorProblem(object, host.config.kubernetesSecretNamespaces);
+  let problemOf: ProblemOf;
   if (kind === 'AlertmanagerConfig') problemOf = await routeProblems(kubeconfig);
   else if (kind === 'PrometheusRule') {
     await pause(storingMs, closing);
     closing.throwIfAborted();
     problemOf = await ruleProblems(options, kubeconfig);
-  }
+  } else problemOf = await monitorProblems(kind, options.openStorage(closing), host.config);
   return objects.flatMap((object) => {
     const reason = problemOf(object);
     const { tenant, allowed, problem } = tenantOf(object, rules, 'rules');

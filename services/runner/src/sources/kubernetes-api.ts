@@ -7,6 +7,7 @@ export interface KubernetesObject {
     readonly namespace: string;
     readonly name: string;
     readonly resourceVersion: string;
+    readonly creationTimestamp?: string;
     readonly deletionTimestamp?: string;
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;

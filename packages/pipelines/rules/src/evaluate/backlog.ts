@@ -4,7 +4,7 @@ import { type Alert, stateOf } from './alerts.ts';
 import { dispatch, type Schedule } from './progress.ts';
 
 /** Older evaluations are dropped. It covers an outage of 15 minutes, and the wait for senders. */
-const backlogMsMax = 20 * 60_000;
+export const backlogMsMax = 20 * 60_000;
 /** If more than this is dropped, pending alerts start over. */
 const droppedMsMax = 3_600_000;
 
@@ -22,6 +22,7 @@ function resumeAt(active: ActiveRule, timeMs: number, { intervalMs }: Schedule):
   dispatch(active, { type: 'resume', dueMs: timeMs });
   // It is negative if the clock has been set back.
   if (Math.abs(droppedMs) < intervalMs) return;
+  dispatch(active, { type: 'drop' });
   const alerts = new Map<string, Alert>();
   for (const [key, alert] of active.alerts) {
     const activeAtMs = droppedMs < 0 ? Math.min(alert.activeAtMs, timeMs) : alert.activeAtMs + droppedMs;

@@ -7,12 +7,13 @@ import type { Rule } from '../files/rule-group.ts';
 import type { Sample } from '../templates/alert-template.ts';
 import { lagMsMax } from '../watermark/senders.ts';
 import type { Watermark } from '../watermark/signal-watermark.ts';
-import type { Watermarks } from '../watermark/tenant-watermarks.ts';
+import { signalNames, type Watermarks } from '../watermark/tenant-watermarks.ts';
 import type { ActiveRule } from './active-rule.ts';
 import { type Match, nextAlerts } from './alerts.ts';
-import { chainOf, hasInput, maySelectSeries, type Neighbour, type Neighbours } from './neighbours.ts';
+import { backlogMsMax } from './backlog.ts';
+import { chainOf, hasInput, maySelectSeries, type Neighbour, type Neighbours, sourcesOf } from './neighbours.ts';
 import { closeGap, isInGap, openGap } from './output-gap.ts';
-import { failureMsMin, waitingText } from './own-alerts.ts';
+import { failureMsMin, isHeartbeat, isLongStall, quietWaitMsMax, waitingText } from './own-alerts.ts';
 import { leftSeries, type ScheduledGroup } from './own-series.ts';
 import { dispatch, type Schedule } from './progress.ts';
 import { type SeriesMap, type Site, seriesOfAlerts } from './rule-evaluator.ts';
@@ -41,12 +42,17 @@ export interface Bounds {
   readonly neighbours?: Neighbours;
   /** If there are no watermarks, all data counts as complete. */
   readonly watermarks?: Watermarks;
+  /** Whether this group raises the tenant's alert about a stalled signal. */
+  readonly reportsWaitFor?: (signal: string) => boolean;
   readonly now?: () => number;
   /** Resolves when rules shouldn't wait for each other any longer. */
   readonly overdue?: Promise<void>;
   /** Called when rules have new results while others are still running. */
   readonly onResults?: () => void;
 }
+
+/** Bounds with their defaults. */
+export type FullBounds = Bounds & Required<Pick<Bounds, 'neighbours' | 'now'>>;
 
 /** What all evaluations of a group share. */
 export interface EvaluatedGroup {
@@ -63,11 +69,10 @@ interface Outcome {
 
 /** PromQL finds a sample for this long. */
 export const lookbackMs = 300_000;
-/** A rule reports a wait for data after this time. After an outage of SignalDB, senders first get time for a retry. */
-const quietWaitMsMax = 120_000;
-const retryMsMax = 65_000;
-/** After this time it goes on without the data, so that a lasting failure can't suppress alerts. */
+/** After this time a rule goes on without its data, so that a lasting failure can't suppress alerts. */
 const waitMsMax = 15 * 60_000;
+/** A rejected sender tries again within this time. */
+const shedTailMs = 60_000;
 const errorCharsMax = 1000;
 
 export class Evaluation {
@@ -77,7 +82,7 @@ export class Evaluation {
   /** The time of the queries and of the written samples. */
   readonly #sampleTimeMs: number;
   readonly #storage: RuleStorage;
-  readonly #bounds: Bounds & Required<Pick<Bounds, 'neighbours' | 'now'>>;
+  readonly #bounds: FullBounds;
   /** The rules that haven't ended. */
   #open = new Set<RuleState>();
   #seriesRoom: number;
@@ -85,12 +90,7 @@ export class Evaluation {
   /** This is set only while the rules run in order. */
   #views: Views | undefined;
 
-  constructor(
-    owner: EvaluatedGroup,
-    timeMs: number,
-    storage: RuleStorage,
-    bounds: Bounds & Required<Pick<Bounds, 'neighbours' | 'now'>>,
-  ) {
+  constructor(owner: EvaluatedGroup, timeMs: number, storage: RuleStorage, bounds: FullBounds) {
     this.#owner = owner;
     this.#timeMs = timeMs;
     this.#sampleTimeMs = timeMs - owner.group.queryOffsetMs;
@@ -133,7 +133,7 @@ export class Evaluation {
     try {
       this.#bounds.signal?.throwIfAborted();
       const results = await (evaluator.rule.type === 'recording' ? this.#record(active) : this.#alert(active));
-      if (!results) return this.#end(active, 'postpone', this.#waitError(active), true);
+      if (!results) return this.#wait(active);
       active.durationMs = performance.now() - beganMs;
       this.#seriesRoom -= results.series.size;
       const onWritten = (error?: Error) => {
@@ -163,32 +163,37 @@ export class Evaluation {
     if (this.#isOverdue) await this.#publish();
   }
 
-  #end(active: ActiveRule, type: 'postpone' | 'finish', failure?: string, mustWait = false): void {
+  #end(active: ActiveRule, type: 'postpone' | 'finish', failure?: string, mustWait = false, waitingFor?: string): void {
     const { schedule } = this.#owner;
     const { signal, now } = this.#bounds;
     const wasLate = active.running!.beganMs - this.#timeMs >= schedule.intervalMs;
     const isBlocked = mustWait || this.#isAwaited(active);
     const error = failure?.slice(0, errorCharsMax);
     this.#open.delete(active);
-    dispatch(active, signal?.aborted ? { type: 'abort' } : { type, schedule, nowMs: now(), isBlocked, error });
+    dispatch(
+      active,
+      signal?.aborted ? { type: 'abort' } : { type, schedule, nowMs: now(), isBlocked, error, waitingFor },
+    );
     if (active.phase !== 'waiting' && !active.cursor?.isRunning) active.cursor = undefined;
     if (active.phase === 'too-slow' && wasLate && active.dueMs! - this.#timeMs > lookbackMs)
       interruptOutput(active, this.#sampleTimeMs + schedule.intervalMs);
   }
 
-  /** Undefined while the wait is ordinary. */
-  #waitError(active: ActiveRule): string | undefined {
+  /** Postpones a rule, and says what it waits for. That is an error only if it lasts. */
+  #wait(active: ActiveRule): void {
     const { watermarks, now } = this.#bounds;
-    if (watermarks?.isUnreachable) return 'no acceptor is available';
-    for (const signal of active.evaluator.signals) {
-      const stall = watermarks?.of(signal).stall;
-      if (!stall) continue;
-      if (now() - stall.silentSinceMs <= quietWaitMsMax || now() - stall.resumedMs <= retryMsMax) return undefined;
-      return `${waitingText}: most senders of ${signal} have been silent since ${new Date(stall.silentSinceMs).toISOString()}; check them, the ingress and the routers`;
-    }
-    return this.#waitedMs(active) > quietWaitMsMax
-      ? `${waitingText}; check the recording rules that it reads`
-      : undefined;
+    const signal = active.evaluator.signals.find((one) => watermarks && watermarks.of(one).timeMs < this.#timeMs);
+    const cause = signal ? `senders of ${signal}` : 'recording rules';
+    const isLong = signal ? isLongStall(watermarks!.of(signal), now()) : this.#waitedMs(active) > quietWaitMsMax;
+    if (watermarks?.isUnreachable) this.#end(active, 'postpone', 'no acceptor is available', true, 'acceptors');
+    else
+      this.#end(
+        active,
+        'postpone',
+        isLong ? `${waitingText}; check the ${cause} that it reads` : undefined,
+        true,
+        cause,
+      );
   }
 
   get #isReplayed(): boolean {
@@ -238,6 +243,21 @@ export class Evaluation {
     // A hole begins up to one interval after the last sample.
     const bridgedMs = readsLastSamples(active.evaluator.rule) ? lookbackMs - lagMsMax : 0;
     return holes.some(({ sinceMs, untilMs }) => this.#timeMs >= sinceMs + bridgedMs && this.#sampleTimeMs < untilMs);
+  }
+
+  /** Whether SignalDB has stood still for long, and not every sender has had its turn since. */
+  #followsStandstill(active: ActiveRule): boolean {
+    return this.#watermarksOf(active)
+      .flatMap(({ holes }) => holes)
+      .some(({ sinceMs, untilMs }) => untilMs - sinceMs > backlogMsMax && this.#sampleTimeMs < untilMs + lagMsMax);
+  }
+
+  /** Whether acceptors have just rejected rows that a rule may read, also through recording rules. */
+  #isShed(rule: Rule): boolean {
+    const { watermarks, neighbours } = this.#bounds;
+    return signalNames
+      .filter((signal) => this.#sampleTimeMs < (watermarks?.of(signal).shedMs ?? -Infinity) + shedTailMs)
+      .some((signal) => chainOf(rule, neighbours).some((one) => sourcesOf(one).signals.includes(signal)));
   }
 
   /** Undefined if the data is awaited. That is checked before and after the query, because others write meanwhile. */
@@ -302,11 +322,17 @@ export class Evaluation {
     const timeMs = this.#timeMs;
     const matches = await matchesOf(active, result.samples, { ...options, timeMs }, this.#storage);
     const isReplayed = this.#isReplayed;
-    const step = { ...rule, timeMs, matches, isReplayed, receiverIds: options.receiverIds ?? [] };
+    const keepFiringForMs = Math.max(rule.keepFiringForMs, this.#isShed(rule) && !isHeartbeat(rule) ? waitMsMax : 0);
+    const step = { timeMs, matches, keepFiringForMs, isReplayed, receiverIds: options.receiverIds ?? [] };
+    const mayMatchHole = () => matches.size > 0 && matchesMissingData(...chainOf(rule, this.#bounds.neighbours));
     const alertsIf = (isIncomplete: boolean) => {
-      const mayBeHole =
-        isIncomplete && matches.size > 0 && matchesMissingData(...chainOf(rule, this.#bounds.neighbours));
-      const forMs = mayBeHole ? Math.max(rule.forMs, isReplayed ? Infinity : waitMsMax) : rule.forMs;
+      // The standstill doesn't count for `for`.
+      if (this.#followsStandstill(active) && mayMatchHole())
+        return nextAlerts(active.alerts, { ...step, forMs: 0, matches: new Map(), isIncomplete: true });
+      const mayBeHole = isIncomplete && mayMatchHole();
+      const forMs = mayBeHole
+        ? Math.max(rule.forMs, isReplayed || this.#isInHole(active) ? Infinity : waitMsMax)
+        : rule.forMs;
       return nextAlerts(active.alerts, { ...step, forMs, isIncomplete, beforeQuery });
     };
     const before = active.alerts;

@@ -1,13 +1,29 @@
 // The state of one group, through its evaluations, changes and restarts. The caller supplies the times and the storage.
 import type { RuleGroup } from '../files/rule-group.ts';
 import type { Interval } from '../watermark/signal-watermark.ts';
+import { signalNames } from '../watermark/tenant-watermarks.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
-import { type Alert, ended, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
+import { type Alert, ended, isUndelivered, keyOf, type Match, nextAlerts, stateOf } from './alerts.ts';
 import { dueRules } from './backlog.ts';
-import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
+import {
+  type Bounds,
+  type EvaluatedGroup,
+  Evaluation,
+  type FullBounds,
+  type GroupOptions,
+  lookbackMs,
+} from './evaluation.ts';
 import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
 import { openGap } from './output-gap.ts';
-import { isHeartbeat, isOwnRule, ownMatches, ownRulesOf, ruleOfHistory } from './own-alerts.ts';
+import {
+  failureMatches,
+  isHeartbeat,
+  isLongStall,
+  isOwnRule,
+  ownRulesOf,
+  ruleOfHistory,
+  waitingMatch,
+} from './own-alerts.ts';
 import { nextTimeMs, ownSeries, type ScheduledGroup, scheduled } from './own-series.ts';
 import { dispatch, type Schedule } from './progress.ts';
 import { expire, inherit, type RemovedRule } from './removed-rules.ts';
@@ -218,7 +234,7 @@ export class GroupEvaluator implements EvaluatedGroup {
     if (!this.#isOvertaken(timeMs)) {
       for (const active of rules) this.#endStaleHeartbeat(active, now());
       for (const own of this.rules.filter(isOwnRule)) {
-        this.#evaluateOwn(own, timeMs);
+        this.#evaluateOwn(own, timeMs, { ...bounds, neighbours, now });
         if (isNew) await batch.add(own, { series: seriesOfAlerts(own.alerts) });
       }
       if (isNew) this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
@@ -241,9 +257,29 @@ export class GroupEvaluator implements EvaluatedGroup {
     active.alerts = new Map(Array.from(active.alerts, ([key, alert]) => [key, ended(alert, nowMs) ?? alert]));
   }
 
-  #evaluateOwn(own: ActiveRule, timeMs: number): void {
+  /** The group that has raised a signal's alert keeps it, so that a change of the groups doesn't repeat it. */
+  *#waitingMatches(
+    own: ActiveRule,
+    { watermarks, reportsWaitFor, neighbours, now }: FullBounds,
+  ): Iterable<[string, Match]> {
+    for (const signal of signalNames) {
+      const watermark = watermarks?.of(signal);
+      if (!watermark || !isLongStall(watermark, now())) continue;
+      const match = waitingMatch(signal, watermark.stall!);
+      const key = keyOf(match.labels);
+      const fires = ({ alerts }: Neighbour['state']): boolean =>
+        alerts.has(key) && stateOf(alerts.get(key)!) === 'firing';
+      const isRaised = neighbours(nameOf(own)).some(({ state }) => fires(state));
+      if (fires(own) || (!isRaised && reportsWaitFor?.(signal))) yield [key, match];
+    }
+  }
+
+  #evaluateOwn(own: ActiveRule, timeMs: number, bounds: FullBounds): void {
     const where = { namespace: this.options.namespace, group: this.group, timeMs };
-    const matches = ownMatches(own.evaluator.rule, this.rules, where);
+    const matches =
+      own.evaluator.rule.id === 'waiting'
+        ? new Map(this.#waitingMatches(own, bounds))
+        : failureMatches(this.rules, where);
     const isIncomplete = [...this.#removed.values()].some(({ active, isGone }) => active.error && !isGone);
     const receiverIds = this.options.receiverIds ?? [];
     own.alerts = nextAlerts(own.alerts, { ...own.evaluator.rule, timeMs, matches, isIncomplete, receiverIds });

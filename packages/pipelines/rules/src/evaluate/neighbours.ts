@@ -31,12 +31,15 @@ export function neighboursIn(
   return (name) => byName.get(name) ?? [];
 }
 
-const knownInputs = new WeakMap<Rule, readonly string[]>();
+const knownSources = new WeakMap<Rule, Pick<RuleEvaluator, 'inputs' | 'signals'>>();
 
-function inputsOf(rule: Rule | undefined): readonly string[] {
-  if (!rule) return [];
-  if (!knownInputs.has(rule)) knownInputs.set(rule, new RuleEvaluator(rule).inputs);
-  return knownInputs.get(rule)!;
+/** The metrics that a rule names, and the signals that it reads. */
+export function sourcesOf(rule: Rule): Pick<RuleEvaluator, 'inputs' | 'signals'> {
+  if (!knownSources.has(rule)) {
+    const { inputs, signals } = new RuleEvaluator(rule);
+    knownSources.set(rule, { inputs, signals });
+  }
+  return knownSources.get(rule)!;
 }
 
 /** A rule, and the recording rules that it reads, directly or through others. */
@@ -44,7 +47,7 @@ export function chainOf(rule: Rule, neighbours: Neighbours): Rule[] {
   // The loop also visits the rules that it adds, each once.
   const chain = new Set([rule]);
   for (const reader of chain)
-    for (const { rule: other } of inputsOf(reader).flatMap((metric) => neighbours(metric)))
+    for (const { rule: other } of sourcesOf(reader).inputs.flatMap((metric) => neighbours(metric)))
       if (other?.type === 'recording' && maySelect(reader, other)) chain.add(other);
   return [...chain];
 }
@@ -56,7 +59,7 @@ export function hasInput(
   test: (state: Neighbour['state']) => boolean,
 ): boolean {
   const isCycle = (other: Rule) =>
-    rule.type === 'recording' && chainOf(other, neighbours).some((one) => inputsOf(one).includes(rule.name));
+    rule.type === 'recording' && chainOf(other, neighbours).some((one) => sourcesOf(one).inputs.includes(rule.name));
   const isRead = (other: Rule | undefined) =>
     !other || (other.type === 'recording' && maySelect(rule, other) && !isCycle(other));
   return inputs.some((metric) => neighbours(metric).some((other) => test(other.state) && isRead(other.rule)));

@@ -1,5 +1,5 @@
 // When an alerting rule would have fired, by the state machine that evaluates it.
-import { TimeSlice } from '@signaldb/query-kit';
+import { taskOf } from '@signaldb/query-kit';
 import type { Rule, StringMap } from '../files/rule-group.ts';
 import { pairsOf, type Sample } from '../templates/alert-template.ts';
 import { type Alerts, nextAlerts, stateOf } from './alerts.ts';
@@ -26,7 +26,7 @@ export async function previewAlerts(
 ): Promise<Episode[]> {
   const evaluator = new RuleEvaluator({ ...rule, annotations: {} });
   const query = () => Promise.reject(new Error('a preview cannot run queries in the templates of labels'));
-  const slice = new TimeSlice(signal);
+  const slice = taskOf(signal);
   // By the start and the key of the alert.
   const episodes = new Map<string, Episode>();
   let alerts: Alerts = new Map();

@@ -24,6 +24,7 @@ export interface Progress {
   readonly slowRuns?: number;
   /** Since when the rule has lacked data, or could not write. */
   readonly waitingSinceMs?: number | undefined;
+  readonly waitingFor?: string | undefined;
   /** Since when the rule has missed evaluations because it is slow. */
   readonly lateSinceMs?: number | undefined;
 }
@@ -31,6 +32,8 @@ export interface Progress {
 export type ProgressEvent =
   /** The rule continues at this time, after a handover or after dropping old evaluations. */
   | { readonly type: 'resume'; readonly dueMs: number }
+  /** Old evaluations were dropped, so their time doesn't count as waiting. */
+  | { readonly type: 'drop' }
   | { readonly type: 'start'; readonly timeMs: number; readonly beganMs: number }
   /** A new interval has begun. */
   | { readonly type: 'tick'; readonly schedule: Schedule }
@@ -42,6 +45,7 @@ export type ProgressEvent =
       readonly nowMs: number;
       readonly isBlocked: boolean;
       readonly error?: string | undefined;
+      readonly waitingFor?: string | undefined;
     };
 
 /** A rule that takes longer than its interval this often in a row would never catch up. */
@@ -51,6 +55,7 @@ const slowRunsMax = 2;
 export function transition(state: Progress, event: ProgressEvent): Partial<Progress> {
   if (event.type === 'resume')
     return { phase: state.phase === 'current' ? 'catching-up' : state.phase, dueMs: event.dueMs };
+  if (event.type === 'drop') return { waitingSinceMs: undefined };
   if (event.type === 'start') return { running: { timeMs: event.timeMs, beganMs: event.beganMs, missed: 0 } };
   if (!state.running) return {};
   const { timeMs, beganMs } = state.running;
@@ -62,10 +67,11 @@ export function transition(state: Progress, event: ProgressEvent): Partial<Progr
     const hasOtherError = state.error !== undefined && state.lateSinceMs === undefined;
     return { running, dueMs: timeMs, ...(!hasOtherError && late(state, running.missed, latestMs)) };
   }
-  const { nowMs, isBlocked, error } = event;
+  const { nowMs, isBlocked, error, waitingFor } = event;
   const missed = state.running.missed || Math.floor((nowMs - beganMs) / intervalMs);
   const ended = {
     running: undefined,
+    waitingFor,
     waitingSinceMs: isBlocked ? (state.waitingSinceMs ?? nowMs) : undefined,
     ...(error === undefined && missed > 0 ? late(state, missed, nowMs) : { error, lateSinceMs: undefined }),
   };

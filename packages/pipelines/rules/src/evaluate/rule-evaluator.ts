@@ -1,5 +1,7 @@
 // One rule: from the result of its query to its alerts and the series that it writes.
+
 import { type Labels, labelsFrom, type Matcher, withLabel } from '@signaldb/promql';
+import { floodRule } from '../files/flood-rule.ts';
 import { nameMatchersOf, signalsOf } from '../files/languages.ts';
 import type { Rule, StringMap } from '../files/rule-group.ts';
 import {
@@ -65,7 +67,9 @@ export class RuleEvaluator {
     );
     const selectors = rule.language === 'promql' ? nameMatchersOf(rule.expr) : [];
     this.inputs = selectors.flat().flatMap(({ operator, value }) => (operator === '=' ? [value] : []));
-    this.signals = rule.language === 'promql' && selectors.length === 0 ? [] : signalsOf(rule);
+    // No sender delivers the series of floods, so the alert about them waits for none.
+    const readsSenders = selectors.length > 0 && rule.expr !== floodRule.expr;
+    this.signals = rule.language === 'promql' && !readsSenders ? [] : signalsOf(rule);
     if (rule.language !== 'sql' && !mayQuery) this.#selectors = selectors;
   }
 

@@ -15,6 +15,8 @@ export interface RuleState {
   durationMs?: number | undefined;
   /** Why the last evaluation has failed, or was missed. */
   error?: string | undefined;
+  /** What its next evaluation is waiting for, such as `senders of logs`. */
+  waitingFor?: string | undefined;
   /** Whether the series of a recording rule are complete. */
   output?: Gap;
   /** The time of the first evaluation that is still to be made. Undefined while the rule keeps up. */
@@ -68,13 +70,16 @@ function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): strin
   const { ingestion, watermarks, evaluatedAtMs, durationMs } = state;
   const rulesToJson = (rules: GroupState['removed'] = new Map()): RuleJson[] =>
     Array.from(rules, ([id, rule]) => {
-      const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs } = rule;
+      const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs, waitingFor } = rule;
       const alerts = shorten([...rule.alerts.values()]).map(alertToJson);
-      return { id, name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs, alerts };
+      return { id, name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs, waitingFor, alerts };
     });
   const rules = { rules: rulesToJson(state.rules), removed: rulesToJson(state.removed) };
   const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, watermarks, ...rules };
-  return deflateRawSync(JSON.stringify(json), { level: 3 }).toString('base64');
+  const text = JSON.stringify(json);
+  // For a short text, clearing zlib's tables costs more than compressing.
+  const small = text.length < 4096 && { windowBits: 12, memLevel: 4, chunkSize: 2048 };
+  return deflateRawSync(text, { level: 3, ...small }).toString('base64');
 }
 
 const byUrgency = (a: Alert, b: Alert): number =>

@@ -3,11 +3,11 @@
 //
 // While the rule waits, it runs ahead: the rows that have arrived may already prove a condition, as the last line of a
 // crashed program does. When a sender returns after the rule has gone on, it goes back over that sender's backlog.
-import { growsWithData, holdsForSubsets, matchesMissingData, readsLastSamples } from '../files/missing-data.ts';
+import { growsWithData, matchesMissingData, readsLastSamples } from '../files/missing-data.ts';
 import { observeEveryMs, type Watermark } from '../watermark/signal-watermark.ts';
 import type { ActiveRule, SecondCursor } from './active-rule.ts';
-import { type Alert, type Alerts, type Match, nextAlerts, stateOf } from './alerts.ts';
-import { type Bounds, checkResultSize, type EvaluatedGroup, lookbackMs, matchesOf } from './evaluation.ts';
+import { type Alert, nextAlerts } from './alerts.ts';
+import { type Bounds, checkResultSize, type EvaluatedGroup, matchesOf } from './evaluation.ts';
 import { chainOf } from './neighbours.ts';
 import { isHeartbeat } from './own-alerts.ts';
 import { nextTimeMs } from './own-series.ts';
@@ -18,29 +18,7 @@ interface Context extends Bounds {
   readonly storage: RuleStorage;
 }
 
-/**
- * The lookback of the query at one time, or `wait` if its result would prove nothing. With `disprove`, its samples may be
- * old, so it can end a pending alert, but neither start nor fire one.
- */
-type Plan = number | 'disprove' | 'wait';
-
-/** A shorter lookback would miss the last scrape of most targets. */
-const freshMsMin = 15_000;
 const reviewEveryMs = 20_000;
-
-function planAhead(
-  { evaluator: { rule }, dueMs }: ActiveRule,
-  watermark: Watermark,
-  timeMs: number,
-  offsetMs: number,
-): Plan {
-  // PromQL repeats the last sample of a silent sender, which must not count for `for`.
-  if (growsWithData(rule) && (rule.language !== 'promql' || (rule.forMs === 0 && timeMs === dueMs))) return lookbackMs;
-  if (timeMs > (watermark.minorityMs ?? 0) || !holdsForSubsets(rule)) return 'wait';
-  // Only samples from after the beginning of the silence count.
-  const freshMs = Math.floor(timeMs - offsetMs - watermark.timeMs - observeEveryMs);
-  return freshMs < freshMsMin ? 'disprove' : Math.min(freshMs, lookbackMs);
-}
 
 /** Fires the alerts that a rule's own evaluations would find late or never. Never rejects. */
 export async function runSecondCursor(active: ActiveRule, context: Context, nowMs: number): Promise<void> {
@@ -57,17 +35,17 @@ export async function runSecondCursor(active: ActiveRule, context: Context, nowM
   if (!watermark || rule.type !== 'alerting' || isHeartbeat(rule) || active.cursor?.isRunning) return;
   if (chainOf(rule, context.neighbours ?? (() => [])).length > 1) return;
   if (phase === 'waiting') {
-    if (matchesMissingData(rule)) return;
+    if (matchesMissingData(rule) || !growsWithData(rule)) return;
     if (active.cursor?.fromMs !== dueMs) active.cursor = { fromMs: dueMs, dueMs, alerts: active.alerts };
-    return advance(active, active.cursor, context, (timeMs) =>
-      planAhead(active, watermark, timeMs, group.queryOffsetMs),
-    );
+    // PromQL repeats the last sample of a silent sender, which must not count for `for`.
+    const isProof = (timeMs: number): boolean => rule.language !== 'promql' || (rule.forMs === 0 && timeMs === dueMs);
+    return advance(active, active.cursor, context, isProof);
   }
   if (matchesMissingData(rule) && !readsLastSamples(rule)) return;
   const fromMs = nextTimeMs(group, watermark.late!.sinceMs);
   active.reviewedAtMs = nowMs;
   active.cursor = { fromMs, dueMs: fromMs, alerts: new Map() };
-  return advance(active, active.cursor, context, (timeMs) => (timeMs < active.evaluatedAtMs! ? lookbackMs : 'wait'));
+  return advance(active, active.cursor, context, (timeMs) => timeMs < active.evaluatedAtMs!);
 }
 
 /** Whether a receiver has heard of an alert, or will, for this time or a later one. */
@@ -76,21 +54,11 @@ function covers(alert: Alert | undefined, timeMs: number): boolean {
   return firedAtMs !== undefined && resolvedAtMs >= timeMs;
 }
 
-/** Ends the pending alerts that have no match. */
-function withoutDisproved(alerts: Alerts, matches: ReadonlyMap<string, Match>): Alerts {
-  const kept = new Map<string, Alert>();
-  for (const [key, alert] of alerts) {
-    const after = stateOf(alert) === 'pending' && !matches.has(key) ? alert.previous : alert;
-    if (after) kept.set(key, after);
-  }
-  return kept;
-}
-
 async function advance(
   active: ActiveRule,
   cursor: SecondCursor,
   context: Context,
-  planAt: (timeMs: number) => Plan,
+  mayRunAt: (timeMs: number) => boolean,
 ): Promise<void> {
   const { owner, storage } = context;
   const { rule } = active.evaluator;
@@ -100,21 +68,17 @@ async function advance(
   try {
     for (; cursor.dueMs <= owner.schedule.latestMs; cursor.dueMs += intervalMs) {
       const timeMs = cursor.dueMs;
-      const plan = planAt(timeMs);
-      if (plan === 'wait') return;
+      if (!mayRunAt(timeMs)) return;
       const { language, expr, rangeMs } = rule;
-      const times = {
+      const samples = await storage.query({
+        language,
+        expr,
+        rangeMs,
         timeMs: timeMs - queryOffsetMs,
         rowsUntilMs: timeMs,
-        lookbackMs: plan === 'disprove' ? lookbackMs : plan,
-      };
-      const samples = await storage.query({ language, expr, rangeMs, ...times });
+      });
       checkResultSize(rule, samples.length, owner);
       const matches = await matchesOf(active, samples, { ...owner.options, timeMs }, storage);
-      if (plan === 'disprove') {
-        cursor.alerts = withoutDisproved(cursor.alerts, matches);
-        continue;
-      }
       cursor.alerts = nextAlerts(cursor.alerts, { ...rule, timeMs, matches, isReplayed: true, receiverIds });
       const fired = [...cursor.alerts].filter(
         ([key, one]) => one.firedAtMs === timeMs && !covers(active.alerts.get(key), timeMs),

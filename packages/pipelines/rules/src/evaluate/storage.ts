@@ -10,8 +10,6 @@ export interface RuleQuery extends Pick<Rule, 'language' | 'expr' | 'rangeMs'> {
   readonly name?: string;
   /** For a late evaluation. SQL leaves out the signals after this time, which it wouldn't have found on time. */
   readonly rowsUntilMs?: number | undefined;
-  /** For PromQL: older samples don't count as a series' last one. Default: 5 minutes. */
-  readonly lookbackMs?: number;
   /** Whether it is a rule's own query, which a storage may keep parsed. */
   readonly isRepeated?: boolean;
   /** A random id. The query may lack the samples that were written after the first query with this id began. */

@@ -1,15 +1,22 @@
 // What a group does while its watermark stands still, and afterwards.
 import { expect, test } from '@jest/globals';
+import { ruleJson } from '../report/api-json.ts';
 import { minute, simulate } from '../testing/simulated-group.ts';
+import { TenantWatermarks } from '../watermark/tenant-watermarks.ts';
 import { stateOf } from './alerts.ts';
+import { decodeState, encodeState } from './rule-state.ts';
 
 const high = { alert: 'High', expr: 'load > 0' };
 
-/** Most senders fall silent after the second evaluation. */
+/** All senders fall silent after the second evaluation. */
 async function stalled(rules: object[], ...series: string[]) {
   const world = simulate(rules, series);
   await world.run(2);
-  world.watermark = { timeMs: world.nowMs + 1, holes: [], stall: { silentSinceMs: world.nowMs, resumedMs: 0 } };
+  world.watermark = {
+    timeMs: world.nowMs + 1,
+    holes: [],
+    stall: { names: ['agent'], silentSinceMs: world.nowMs, resumedMs: 0 },
+  };
   return world;
 }
 
@@ -31,37 +38,6 @@ test.each([
 });
 
 test.each([
-  ['ends a pending alert', '0 1 0 1x9', 'pppf'],
-  ['lets one go on', '0 1x9', 'pfff'],
-  ['starts none with a sample that may be old', '0 0 1x9', '---f'],
-])('an evaluation just after the senders fall silent %s', async (_, values, states) => {
-  const world = await stalled([{ ...high, for: '2m' }], `load ${values}`);
-  world.watermark = { ...world.watermark, timeMs: world.nowMs + minute - 1000, minorityMs: Infinity };
-  expect(await world.run(4)).toBe(states);
-});
-
-test('two spikes of a minority do not add up if no querier responds between them', async () => {
-  const world = await stalled([{ ...high, for: '2m' }], 'load 0 1 0 1x9');
-  world.watermark = { ...world.watermark, minorityMs: Infinity };
-  world.failing = /load/;
-  await world.run(1);
-  world.failing = undefined;
-  expect(await world.run(3)).toBe('ppf');
-});
-
-test('the fresh samples of a minority fire its alerts at once, and only once', async () => {
-  const world = await stalled([{ ...high, for: '1m' }], 'load{host="live"} 0 0 0 1x9', 'load{host="silent"} 0 1');
-  world.watermark = { ...world.watermark, minorityMs: Infinity };
-  await world.run(3);
-  const alerts = () => [...world.evaluator.rules[0]!.alerts.values()];
-  expect(alerts().map((alert) => `${alert.labels[3]} ${stateOf(alert)}`)).toEqual(['silent pending', 'live firing']);
-  const { unsent } = alerts()[1]!;
-  world.watermark = { timeMs: Infinity, holes: [] };
-  await world.run(1);
-  expect(alerts()[1]!.unsent).toBe(unsent);
-});
-
-test.each([
   ['count_over_time({app="a"} |= "panic" [5m]) > 0', '-ff'],
   ['rate({app="a"} |= "error" [5m]) / rate({app="a"}[5m]) > 0.1', '---'],
   ['count_over_time({app="a"} |= "order" [5m]) < 9', '---'],
@@ -75,7 +51,7 @@ test('a wait of over two minutes raises an alert that names the signal', async (
   const world = await stalled([high], 'load 0x9');
   expect(await world.run(4, 2)).toBe('--ff');
   const [rule, failing] = world.evaluator.rules;
-  expect([rule!.error, failing!.alerts.size]).toEqual([expect.stringContaining('most senders of metrics'), 0]);
+  expect([rule!.error, failing!.alerts.size]).toEqual([expect.stringContaining('senders of metrics'), 0]);
   world.watermark = { timeMs: Infinity, holes: [] };
   expect(await world.run(1, 2)).toBe('r');
 });
@@ -100,12 +76,6 @@ test.each([
   await world.run(3);
   world.watermark = { timeMs: Infinity, holes: [{ sinceMs: world.watermark.timeMs, untilMs: world.nowMs + minute }] };
   expect(await world.run(1)).toBe(state);
-});
-
-test.each(['max(load) == 1', 'sum(load) / count(load) > 0.5'])('a minority does not prove %s', async (expr) => {
-  const world = await stalled([{ ...high, expr }], 'load{host="a"} 1x9', 'load{host="b"} 2 2', 'load{host="c"} -9 -9');
-  world.watermark = { ...world.watermark, minorityMs: Infinity };
-  expect(await world.run(3)).toBe('---');
 });
 
 test('a fault in the backlog of a late sender pages, and no earlier page is repeated', async () => {
@@ -148,3 +118,60 @@ test('a result does not resolve an alert that the second cursor has fired from n
   world.watermark = { ...world.watermark, late: undefined };
   expect(await world.run(2)).toBe('ff');
 });
+
+test('the API says at once what a rule is waiting for', async () => {
+  const world = await stalled([high], 'load 0x9');
+  const rule = world.evaluator.group.rules[0]!;
+  const json = () =>
+    ruleJson(rule, decodeState(encodeState(world.evaluator.state).text).rules.get(rule.id), { hasAlerts: false });
+  await world.run(1);
+  expect(json()).toMatchObject({ health: 'ok', waitingFor: 'senders of metrics' });
+  world.watermark = { timeMs: Infinity, holes: [] };
+  await world.run(1);
+  expect(json()).not.toHaveProperty('waitingFor');
+});
+
+const lines = { record: 'load', expr: 'count_over_time({app="a"} |= "x" [1m])' };
+
+test.each([
+  ['metrics', 0, [high], 'fr'],
+  ['metrics', 1, [high], 'ffr'],
+  ['metrics', Infinity, [high], `${'f'.repeat(16)}r`],
+  ['metrics', Infinity, [{ ...high, alert: 'Watchdog' }], 'fr'],
+  ['logs', 1, [high], 'fr'],
+  ['logs', 1, [high, lines], 'ffr'],
+])('if %s are shed for %d ms, the first of %j is %s', async (shed, forMs, rules, states) => {
+  const world = simulate(rules, ['load 1 0x20'], { query_offset: '0s' });
+  const { query } = world.storage;
+  world.storage.query = async (one) => (one.language === 'promql' ? query(one) : []);
+  const of = (signal: string) => ({ ...world.watermark, shedMs: signal === shed ? world.startMs + forMs : undefined });
+  expect(await world.run(states.length, 0, { watermarks: { of, isUnreachable: false } })).toBe(states);
+});
+
+test.each([
+  [480, 0, false, '------'],
+  [480, 2, false, '------'],
+  [480, 2, true, '------'],
+  [480, Infinity, false, '--ppff'],
+  [30, 1, false, '------'],
+])(
+  'after a standstill of %i minutes, a sender returns in %d; rules were waiting: %s; absence is %s',
+  async (minutes, returnsIn, wasWaiting, states) => {
+    const world = simulate([{ alert: 'Gone', expr: 'absent(up)', for: '2m' }], []);
+    const watermarks = new TenantWatermarks(5 * minute, { atMs: world.nowMs, signals: {} });
+    async function run(delivers: boolean, seconds = 60): Promise<string> {
+      const endMs = world.nowMs + minute;
+      for (let atMs = endMs - seconds * 1000 + 5000; atMs <= endMs; atMs += 5000) {
+        const arrivals = delivers ? [{ signal: 'metrics', sender: 1, atMs, newestMs: atMs, rows: 1 }] : [];
+        watermarks.observe([{ startedMs: 0, keptSinceMs: 0, arrivals }], atMs);
+      }
+      if (delivers) await world.storage.write([{ labels: ['__name__', 'up'], value: 1 }], endMs + 1);
+      return world.run(1, 0, { watermarks });
+    }
+    for (const delivers of [true, true, !wasWaiting]) await run(delivers);
+    world.nowMs += minutes * minute;
+    let seen = await run(returnsIn === 0, 5);
+    while (seen.length < states.length) seen += await run(seen.length + 1 >= returnsIn);
+    expect(seen).toBe(states);
+  },
+);

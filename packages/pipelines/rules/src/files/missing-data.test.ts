@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { matchesMissingData } from './missing-data.ts';
+import { growsWithData, matchesMissingData, readsLastSamples } from './missing-data.ts';
 import type { Language } from './rule-group.ts';
 
 test.each<[Language, string, boolean]>([
@@ -31,4 +31,17 @@ test.each<[Language, string, boolean]>([
   ['sql', "SELECT count(*) AS value FROM logs WHERE time > ago('1m') HAVING value > 0", false],
 ])('missing data in %s: %s', (language, expr, wanted) => {
   expect(matchesMissingData({ language, expr })).toBe(wanted);
+});
+
+test.each([
+  ['promql', 'up == 0', true, true],
+  ['promql', 'max(leader) == 0', true, true],
+  ['promql', 'sum(rate(errors[1m])) > 1', true, false],
+  ['promql', 'used / size > 0.9', false, true],
+  ['promql', 'avg(load) > 1', false, true],
+  ['promql', 'avg_over_time(load[1m]) > 1', false, false],
+  ['promql', 'time() - started > 1', true, false],
+  ['traceql', '{ name = "/pay" } | rate() > 1', true, false],
+])('%s %s grows with data: %s, reads last samples: %s', (language, expr, ...expected) => {
+  expect([growsWithData, readsLastSamples].map((has) => has({ language, expr }))).toEqual(expected);
 });

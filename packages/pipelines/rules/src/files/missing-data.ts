@@ -53,12 +53,3 @@ export const growsWithData = ({ expr }: { readonly expr: string }): boolean => !
 /** Whether a query reads only the last sample of each series, so that a short hole changes nothing. */
 export const readsLastSamples = ({ language, expr }: { readonly language: string; readonly expr: string }): boolean =>
   language === 'promql' && !/\[|\btime(?:stamp)?\s*\(/.test(codeOf(expr));
-
-const acrossSeries =
-  /\b(?:sum|avg|min|max|count\w*|group|std\w+|quantile|topk|bottomk|scalar)\s*(?:\(|by\b|without\b)/i;
-
-/** Whether a match among the series of some senders is also one among those of all. `max(leader) == 0` is not. */
-export function holdsForSubsets(rule: { readonly language: string; readonly expr: string }): boolean {
-  const code = codeOf(rule.expr);
-  return (growsWithData(rule) && !shortfall.test(code)) || (readsLastSamples(rule) && !acrossSeries.test(code));
-}

@@ -38,7 +38,7 @@ interface RuleView {
   readonly isPaused?: boolean | undefined;
 }
 
-/** `language`, `range`, `isFiltered` and `isPaused` are SignalDB's own fields. */
+/** `language`, `range`, `waitingFor`, `isFiltered` and `isPaused` are SignalDB's own fields. */
 export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts, isFiltered, isPaused }: RuleView) {
   const isEvaluated = state?.evaluatedAtMs !== undefined;
   const common = {
@@ -50,6 +50,7 @@ export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts, 
     labels: rule.labels,
     health: state?.error ? 'err' : isEvaluated ? 'ok' : 'unknown',
     ...(state?.error && { lastError: state.error }),
+    ...(state?.waitingFor && { waitingFor: state.waitingFor }),
     ...evaluationJson(state ?? {}),
   };
   if (rule.type === 'recording') return common;

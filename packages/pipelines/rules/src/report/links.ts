@@ -1,5 +1,7 @@
 // Addresses in the console. Everything that a user has chosen is a parameter in the fragment, so it stays a string.
+
 import type { Alert } from '../evaluate/alerts.ts';
+import { floodRule } from '../files/flood-rule.ts';
 import { pairsOf } from '../templates/alert-template.ts';
 
 /** The console of one tenant. */
@@ -20,6 +22,7 @@ const linkCharsMax = 2000;
 
 /** Opens the page of this firing of an alert. Labels that don't fit are left out, and the page finds it by the others. */
 export function alertLink(site: ConsoleSite, name: string, { labels, activeAtMs }: Alert): string {
+  if (name === floodRule.alert) return link(site, 'usage');
   let text = link(site, 'alert', { name, since: String(activeAtMs) });
   if (text.length > linkCharsMax) return link(site, 'alerts');
   for (const [label, value] of pairsOf(labels)) {

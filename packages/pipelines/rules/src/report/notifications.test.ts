@@ -21,7 +21,7 @@ function bodies(kind: ReceiverKind, alerts: readonly Partial<Alert>[], more: { n
   const occasion = { ...site, intervalMs: 1000, queryOffsetMs: 0, repeatMs: hour, nowMs: hour, ...more };
   const rules = [{ rule, alerts: new Map(alerts.map((alert, i) => [`${i}`, { ...firing, ...alert }])) }];
   const due = dueAlerts({ kind, id: 'x' }, rules, occasion);
-  return messagesOf(kind, due).map((message) => bodyOf(kind, message, occasion));
+  return messagesOf({ kind }, due).map((message) => bodyOf({ kind }, message, occasion));
 }
 
 const toldLate = { receipts: { x: { atMs: hour, isResolved: false, isLate: true } } };

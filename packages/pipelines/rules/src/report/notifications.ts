@@ -6,6 +6,7 @@ import { type Alert, type Alerts, resolvedKeptMs, stateOf } from '../evaluate/al
 import type { Rule, RuleGroup, StringMap } from '../files/rule-group.ts';
 import { pairsOf } from '../templates/alert-template.ts';
 import { alertLink, type ConsoleSite } from './links.ts';
+import { slackAlertsMax, slackBody } from './slack.ts';
 
 /** Alerts of one rule. */
 export interface RuleAlerts {
@@ -32,13 +33,20 @@ export interface DueAlert {
 
 export type ReceiverKind = 'alertmanager' | 'webhook' | 'slack';
 
+/** How a receiver wants its messages. */
+export interface MessageFormat {
+  readonly kind: ReceiverKind;
+  /** The most alerts in a message to a webhook. Default: 1. */
+  readonly alertsPerMessage?: number | undefined;
+  /** Whether a server other than Slack gets Slack's format. */
+  readonly readsMarkdown?: boolean;
+}
+
 /** Alertmanager ends an alert by itself unless it is repeated. These are Prometheus' values. */
 const resendMs = 60_000;
 const validForResends = 4;
 const lateMsMin = 15_000;
 const alertmanagerBatchMax = 256;
-const slackAlertsMax = 20;
-const slackCharsMax = 1500;
 /** Names the tenant of an alert at its receivers. Alerts of the default tenant don't have it. */
 export const tenantLabel = 'signaldb_tenant';
 
@@ -104,14 +112,20 @@ export function withhold({ alert: { unsent = [] } }: DueAlert, receiverId: strin
 }
 
 /** Divides alerts into messages. Each of `halvings` halves the most alerts in a message, which isolates a rejected one. */
-export function messagesOf(kind: ReceiverKind, due: readonly DueAlert[], halvings = 0): DueAlert[][] {
+export function messagesOf(
+  { kind, alertsPerMessage = 1 }: MessageFormat,
+  due: readonly DueAlert[],
+  halvings = 0,
+): DueAlert[][] {
   const split = (alerts: readonly DueAlert[], most: number): DueAlert[][] => {
     const size = Math.ceil(most / 2 ** Math.min(halvings, 30));
     return Array.from({ length: Math.ceil(alerts.length / size) }, (_, i) => alerts.slice(i * size, (i + 1) * size));
   };
-  if (kind !== 'slack') return split(due, kind === 'webhook' ? 1 : Math.min(alertmanagerBatchMax, due.length || 1));
+  if (kind === 'alertmanager') return split(due, Math.min(alertmanagerBatchMax, due.length || 1));
+  const alertsMax = kind === 'slack' ? Infinity : alertsPerMessage;
+  if (alertsMax === 1) return split(due, 1);
   const groups = Map.groupBy(due, ({ rule, status }) => `${status} ${rule.id} ${rule.name}`);
-  return [...groups.values()].flatMap((group) => split(group, group.length));
+  return [...groups.values()].flatMap((group) => split(group, Math.min(alertsMax, group.length)));
 }
 
 const iso = (timeMs: number) => new Date(timeMs).toISOString();
@@ -140,52 +154,54 @@ function postable({ rule, alert, status }: DueAlert, occasion: Occasion) {
   };
 }
 
-/** One message for each alert, as from an Alertmanager that groups by all labels. */
-function toWebhook(due: DueAlert, occasion: Occasion) {
-  const { status } = due;
-  const sent = postable(due, occasion);
-  const pairs = Object.entries(sent.labels).sort(([a], [b]) => (a < b ? -1 : 1));
-  const selector = `{${pairs.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
-  const endsAt = status === 'resolved' ? sent.endsAt : '0001-01-01T00:00:00Z';
+function selectorOf(labels: StringMap): string {
+  const pairs = Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1));
+  return `{${pairs.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
+}
+
+const commonTo = (maps: readonly StringMap[]): StringMap =>
+  Object.fromEntries(Object.entries(maps[0]!).filter(([name, value]) => maps.every((map) => map[name] === value)));
+
+/** As from an Alertmanager that groups by all labels, or by the alert's name if a message may have several alerts. */
+function toWebhook(message: readonly DueAlert[], occasion: Occasion, isGrouped: boolean, hasOpenAlerts: () => boolean) {
+  const { status } = message[0]!;
+  const alerts = message.map((due) => {
+    const sent = postable(due, occasion);
+    const endsAt = status === 'resolved' ? sent.endsAt : '0001-01-01T00:00:00Z';
+    return { status, ...sent, endsAt, fingerprint: hash('sha256', selectorOf(sent.labels)).slice(0, 16) };
+  });
+  const commonLabels = commonTo(alerts.map(({ labels }) => labels));
+  const groupLabels = Object.fromEntries(
+    Object.entries(commonLabels).filter(
+      ([name]) => !isGrouped || ['alertname', tenantLabel, ownerLabel].includes(name),
+    ),
+  );
   return {
     version: '4',
-    groupKey: `{}:${selector}`,
+    groupKey: `{}:${selectorOf(groupLabels)}`,
     truncatedAlerts: 0,
-    status,
+    status: isGrouped && hasOpenAlerts() ? 'firing' : status,
     receiver: 'signaldb',
-    groupLabels: sent.labels,
-    commonLabels: sent.labels,
-    commonAnnotations: sent.annotations,
+    groupLabels,
+    commonLabels,
+    commonAnnotations: commonTo(alerts.map(({ annotations }) => annotations)),
     externalURL: occasion.externalUrl,
-    alerts: [{ status, ...sent, endsAt, fingerprint: hash('sha256', selector).slice(0, 16) }],
+    alerts,
   };
 }
 
-/** With these three characters escaped and formatting off, no value can become a mention, or a link that hides its address. */
-const slackText = (text: string): string =>
-  text.slice(0, slackCharsMax).toWellFormed().replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-
-function toSlack(message: readonly DueAlert[], occasion: Occasion) {
-  const { rule, status } = message[0]!;
-  const attachments = message.slice(0, slackAlertsMax).map((due) => {
-    const { labels, annotations, generatorURL } = postable(due, occasion);
-    const { summary, description, ...others } = annotations;
-    const lines = (map: StringMap) => Object.entries(map).map(([name, value]) => `${name}: ${value}`);
-    const title = slackText(summary || rule.name);
-    const text = slackText([description ?? [], lines(others), lines(labels).join(', ')].flat().join('\n'));
-    const color = status === 'firing' ? 'danger' : 'good';
-    return { color, fallback: title, title, title_link: generatorURL, text, mrkdwn_in: [] };
-  });
-  const more = message.length > slackAlertsMax ? ` (the first ${slackAlertsMax} are shown)` : '';
-  const text = slackText(`[${status.toUpperCase()}:${message.length}] ${rule.name}${more}`);
-  const plain = { mrkdwn: false, parse: 'none', link_names: false, unfurl_links: false, unfurl_media: false };
-  return { text, ...plain, attachments };
-}
-
-/** The JSON body of one of `messagesOf`. */
-export function bodyOf(kind: ReceiverKind, message: readonly DueAlert[], occasion: Occasion): unknown {
+/** The JSON body of one of `messagesOf`. `hasOpenAlerts` says whether the receiver has firing alerts of the same name. */
+export function bodyOf(
+  { kind, alertsPerMessage = 1, readsMarkdown }: MessageFormat,
+  message: readonly DueAlert[],
+  occasion: Occasion,
+  hasOpenAlerts = (): boolean => false,
+): unknown {
   if (kind === 'alertmanager') return message.map((due) => postable(due, occasion));
-  return kind === 'slack' ? toSlack(message, occasion) : toWebhook(message[0]!, occasion);
+  if (kind === 'webhook') return toWebhook(message, occasion, alertsPerMessage > 1, hasOpenAlerts);
+  const { rule, status } = message[0]!;
+  const shown = message.slice(0, slackAlertsMax).map((due) => postable(due, occasion));
+  return slackBody({ name: rule.name, status, count: message.length }, shown, readsMarkdown);
 }
 
 /** Replaces the characters that Prometheus 2 and Alertmanager before 0.27 don't allow in the name of a label. */

@@ -19,6 +19,7 @@ export interface SavedReceiver {
   /** A secret. */
   readonly url: string;
   readonly matchers: readonly AlertMatcher[];
+  readonly alertsPerMessage?: number | undefined;
 }
 
 /** The content of a document of the kind `silence`. The times are in RFC 3339. */

@@ -30,9 +30,26 @@ export function selectorsOfTeam(team: RuleOwner): { readonly readable: Selectors
 export const passesAny = (selectors: Selectors, labels: LabelMap): boolean =>
   selectors.some((tests) => passesSelector(tests, labels));
 
-/** Selectors test an alert as they test its series of `ALERTS`. */
-export const alertLabelMap = (labels: StringMap): LabelMap =>
-  new Map(Object.entries(labels)).set(metricNameLabel, 'ALERTS');
+/**
+ * The further names that rules in SQL and TraceQL give a label of Kubernetes, by the last name that selectors test.
+ * They count only in alerts, because exporters use such names with other meanings.
+ */
+export const columnLabels: ReadonlyMap<string, readonly string[]> = new Map(
+  ['namespace', 'cluster', 'pod', 'container', 'node'].map((kind) => [
+    `resource_k8s_${kind}_name`,
+    [`metric_${kind}`, `metric_k8s_${kind}_name`, `resource_${kind}`],
+  ]),
+);
+
+/** Selectors test an alert as they test its series of `ALERTS`, and by `columnLabels`. */
+export function alertLabelMap(labels: StringMap): LabelMap {
+  const map = new Map(Object.entries(labels)).set(metricNameLabel, 'ALERTS');
+  for (const [tested, others] of columnLabels) {
+    const name = others.find((other) => labels[other]);
+    if (name && !labels[tested]) map.set(tested, labels[name]!);
+  }
+  return map;
+}
 
 /** Whether an alert is from a team's rule, or is from a rule without an owner and concerns that team. */
 export const ownsAlert = (team: RuleOwner, labels: StringMap): boolean =>

@@ -3,7 +3,14 @@ import { ownerLabel, passesSelector } from '@signaldb/query-kit/policy';
 import type { StringMap } from '../files/rule-group.ts';
 import { classicName } from '../report/notifications.ts';
 import type { AlertMatcher } from '../report/routing.ts';
-import { alertLabelMap, foreignLabelsOf, passesAny, type RuleOwner, selectorsOfTeam } from './team-labels.ts';
+import {
+  alertLabelMap,
+  columnLabels,
+  foreignLabelsOf,
+  passesAny,
+  type RuleOwner,
+  selectorsOfTeam,
+} from './team-labels.ts';
 
 const equals = (name: string, value: string): AlertMatcher => ({ name, value, isRegex: false, isEqual: true });
 
@@ -37,7 +44,8 @@ export function confineSilence(
   teams: readonly RuleOwner[],
   matchers: readonly AlertMatcher[],
 ): ConfinedSilence | undefined {
-  const labels = alertLabelMap(requiredLabels(matchers));
+  const required = requiredLabels(matchers);
+  const labels = alertLabelMap(required);
   const others = matchers.filter(({ name }) => name !== ownerLabel);
   const ofOwnRules = [...others, equals(ownerLabel, team.name)];
   if (others.length < matchers.length && ownerOfSilence(matchers) !== team.name) return undefined;
@@ -45,18 +53,19 @@ export function confineSilence(
   const { own, readable } = selectorsOfTeam(team);
   const selector = own.find((tests) => passesSelector(tests, labels));
   if (!selector)
-    return passesAny(readable, labels) || foreignLabelsOf(team, teams, labels).length > 0
+    return !passesAny(readable, labels) && foreignLabelsOf(team, teams, labels).length > 0
       ? undefined
       : { matchers: ofOwnRules, isNarrowed: true };
   // An alert may have a label under several names, and the first decides whose alert it is.
-  const preceding = selector.flatMap(({ pointKeys }) =>
-    pointKeys.slice(
+  const preceding = selector.flatMap(({ pointKeys }) => {
+    const keys = pointKeys.flatMap((key) => [key, ...(columnLabels.get(key) ?? [])]);
+    return keys.slice(
       0,
-      pointKeys.findIndex((key) => labels.get(key)),
-    ),
-  );
+      keys.findIndex((key) => required[key]),
+    );
+  });
   const absent = preceding
-    .filter((key) => /^\w+$/.test(key) && ![...labels.keys()].map(classicName).includes(key))
+    .filter((key) => /^\w+$/.test(key) && !Object.keys(required).map(classicName).includes(key))
     .map((key) => equals(key, ''));
   const owner = { name: ownerLabel, value: ownerOrNone(team.name), isRegex: true, isEqual: true };
   return { matchers: [...others, ...absent, owner], isNarrowed: false };

@@ -55,6 +55,11 @@ const alerts: Record<string, Record<string, string>> = {
   g: { job: 'node' },
   h: {},
   i: { 'k8s.namespace.name': 'shop' },
+  j: { resource_namespace: 'shop' },
+  k: { resource_namespace: 'shop', metric_namespace: 'bank' },
+  l: { resource_namespace: 'shop', resource_k8s_namespace_name: 'bank' },
+  m: { metric_namespace: 'shop' },
+  n: { signaldb_team: 'shop.eu', job: 'node', alertname: 'B' },
 };
 const idsWith = (test: (labels: Record<string, string>) => boolean) =>
   Object.keys(alerts)
@@ -62,7 +67,7 @@ const idsWith = (test: (labels: Record<string, string>) => boolean) =>
     .join('');
 
 it('a team owns the alerts of its rules and its namespaces', () => {
-  expect(idsWith((labels) => ownsAlert(shop, labels))).toBe('abcdi');
+  expect(idsWith((labels) => ownsAlert(shop, labels))).toBe('abcdijmn');
 });
 
 it.each([
@@ -70,11 +75,13 @@ it.each([
   ['namespace=shop', 'bc'],
   ['k8s_namespace_name=shop', 'di'],
   ['k8s.namespace.name=shop', 'i'],
-  ['namespace=~.*', 'ab'],
-  ['signaldb_team=shop.eu', 'ab'],
-  ['signaldb_team=~shop\\.eu|', 'ab'],
+  ['namespace=~.*', 'abn'],
+  ['signaldb_team=shop.eu', 'abn'],
+  ['signaldb_team=~shop\\.eu|', 'abn'],
   ['namespace=bank', undefined],
-  ['job=node', undefined],
+  ['job=node', 'n'],
+  ['resource_namespace=shop', 'j'],
+  ['resource_namespace=bank', undefined],
   ['signaldb_team=bank', undefined],
   ['signaldb_team=', undefined],
   ['signaldb_team=~.*', undefined],
@@ -91,4 +98,32 @@ it('stores a team’s rules where version 0.5 doesn’t find them, and overrides
   const stored = encodeDefinition({ ...readRuleGroup(JSON.stringify({ name: 'g', rules }))!, owner: 'shop' });
   expect(groupOf(JSON.parse(stored)).rules).toMatchObject([{ name: 'SignalDBRuleFailing', expr: 'vector(1)' }]);
   expect(groupOf(parseDefinition(stored)).rules).toMatchObject([{ expr: 'up', labels: { signaldb_team: 'shop' } }]);
+});
+
+it.each([
+  ['signaldb_team=shop', 'shop'],
+  ['signaldb_team=~shop|', 'shop'],
+  ['signaldb_team=~shop|bank', undefined],
+  ['signaldb_team=~shops', undefined],
+  ['signaldb_team!=shop', undefined],
+  ['namespace=shop', undefined],
+])('a silence of %s belongs to %s', (text, owner) => {
+  const [name = '', value = ''] = text.split(/!?=~?/);
+  expect(ownerOfSilence([{ name, value, isRegex: text.includes('~'), isEqual: !text.includes('!') }])).toBe(owner);
+});
+
+it.each([
+  ['{namespace="a"}', 'x'],
+  ['{namespace!~"any.*"}', undefined],
+  ['{cluster="prod"}', undefined],
+])('with the selector %s, the namespace a belongs to %s', (selector, owner) => {
+  expect(teamOfNamespace([team('x', selector)], 'a')).toBe(owner);
+});
+
+it.each([
+  ['up', { namespace: 'node' }, true],
+  ['sum by (namespace) (up)', {}, false],
+])('%s with the labels %j forges a namespace that no team has: %s', (expr, labels, isForged) => {
+  const [rule] = groupOf(readRuleGroup(JSON.stringify({ name: 'g', rules: [{ alert: 'A', expr, labels }] }))!).rules;
+  expect(forgeryIn(shop, [shop], rule!, new Map([['namespace', 'node']])) !== undefined).toBe(isForged);
 });

@@ -58,7 +58,11 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
         world.nowMs += minute;
         memory.nowMs = world.nowMs;
         const watermarks = { of: () => world.watermark, isUnreachable: false };
-        await world.evaluator.evaluate(world.nowMs, storage, { watermarks, ...bounds });
+        await world.evaluator.evaluate(world.nowMs, storage, {
+          watermarks,
+          reportsWaitFor: (signal) => signal === 'metrics',
+          ...bounds,
+        });
         const [alert] = world.evaluator.rules.at(rule)!.alerts.values();
         states += alert ? stateOf(alert)[0] : '-';
       }

@@ -68,8 +68,8 @@ export class MemoryStorage implements RuleStorage, SeriesSource {
     for (const { labels, value } of samples) this.load(labels, [value], timeMs, 0);
   }
 
-  async query({ expr, timeMs, lookbackMs }: RuleQuery): Promise<Sample[]> {
-    const options = { source: this, subqueryStepMs: this.#subqueryStepMs, ...(lookbackMs && { lookbackMs }) };
+  async query({ expr, timeMs }: RuleQuery): Promise<Sample[]> {
+    const options = { source: this, subqueryStepMs: this.#subqueryStepMs };
     return samplesOf(await instantQuery(expr, timeMs, options));
   }
 

@@ -1,8 +1,9 @@
-// What is usual for a sender, and the vote that says up to when most senders have delivered. Times are Unix milliseconds.
+// What is usual for a sender, and when its next delivery is due. Times are Unix milliseconds.
 
 /** The rows of one sender that have arrived within a second. */
 export interface Arrival {
   readonly sender: number;
+  readonly name?: string | undefined;
   readonly atMs: number;
   readonly rows: number;
   /** The time of the newest row. */
@@ -11,6 +12,7 @@ export interface Arrival {
 
 export interface Sender {
   readonly id: number;
+  name?: string | undefined;
   /** The times of the newest rows of its first delivery, and of all deliveries. */
   readonly firstMs: number;
   newestMs: number;
@@ -45,6 +47,8 @@ export const deadlineOf = ({ newestMs, lagMs }: Sender): number => newestMs + la
 
 /** A delivery may be this late without counting as overdue. */
 export const jitterMs = 2000;
+/** Evaluations have missed the rows of a delivery that is later than this. */
+export const lateMsMin = 10_000;
 
 export const isOverdue = (sender: Sender, nowMs: number): boolean => deadlineOf(sender) + jitterMs < nowMs;
 
@@ -55,43 +59,39 @@ export const rateOf = ({ rows, spanMs }: Sender): number => (spanMs > 0 ? rows /
 export function hasBacklog(sender: Sender, { atMs, rows, newestMs }: Arrival): boolean {
   const silentMs = atMs - sender.newestMs;
   return (
-    silentMs > sender.lagMs + 10_000 && (atMs - newestMs > silentMs / 2 || rows > 0.75 * rateOf(sender) * silentMs)
+    silentMs > sender.lagMs + lateMsMin && (atMs - newestMs > silentMs / 2 || rows > 0.75 * rateOf(sender) * silentMs)
   );
 }
 
 /** Updates a sender's usual lag and rate. It becomes steady after sending for `lagsMin` times its lag. */
-export function learn(sender: Sender, { atMs, rows, newestMs }: Arrival, lagsMin: number): void {
+export function learn(sender: Sender, { name, atMs, rows, newestMs }: Arrival, lagsMin: number): void {
   const advanceMs = Math.max(0, newestMs - sender.newestMs);
   const decay = Math.exp(-advanceMs / decayMs);
   const lagMs = Math.min(atMs - sender.newestMs, sender.isSteady ? lagGrowthMax * sender.lagMs + 100 : Infinity);
   sender.lagMs = Math.round(Math.max(lagMs, sender.lagMs * decay));
   sender.newestMs += advanceMs;
+  sender.name = name;
   sender.isAwaitedAgain = undefined;
   sender.spanMs = Math.round(sender.spanMs * decay + advanceMs);
   if (sender.spanMs > 0) sender.rows = sender.rows * decay + rows;
   sender.isSteady ||= sender.newestMs - sender.firstMs >= Math.max(historyMsMin, lagsMin * sender.lagMs);
 }
 
-/**
- * The first time at which most steady senders are overdue, or Infinity. They have to be the majority both by number and
- * by rows, so that neither one large sender nor a few small ones hold the rules. New senders count against them,
- * because a pod that is replaced gets another address. Until `cutOffMs`, they are known to be alive, so only rows count.
- */
-export function majorityDeadline(senders: readonly Sender[], cutOffMs = 0): number {
+/** The time after which all senders are overdue. Infinity if none is steady. */
+export function lastDeadline(senders: readonly Sender[]): number {
+  const lagsMs = senders.filter(({ isSteady }) => isSteady).map(({ lagMs }) => lagMs);
+  if (lagsMs.length === 0) return Infinity;
+  // A new sender may replace a steady one, and its own lag isn't known yet.
+  return Math.max(...senders.map((one) => one.newestMs + (one.isSteady ? one.lagMs : Math.max(one.lagMs, ...lagsMs))));
+}
+
+/** The time after which most of the steady senders' rows are overdue. Infinity if none is steady. */
+export function medianDeadline(senders: readonly Sender[]): number {
   const steady = senders.filter(({ isSteady }) => isSteady).sort((a, b) => deadlineOf(a) - deadlineOf(b));
-  const steadyRate = steady.reduce((sum, sender) => sum + rateOf(sender), 0);
-  let overdueRate = 0;
-  for (const [i, sender] of steady.entries()) {
-    overdueRate += rateOf(sender);
-    if (overdueRate <= steadyRate / 2) continue;
-    if (deadlineOf(sender) <= cutOffMs) return deadlineOf(sender);
-    const overdue = i + 1;
-    const live = senders.filter(({ newestMs }) => newestMs > deadlineOf(sender));
-    const liveRate = live.reduce((sum, one) => sum + (rateOf(one) || steadyRate / steady.length), 0);
-    // In a tie, the rows have to be clear: one of a pair of Prometheus servers is no majority.
-    const isMajority =
-      overdue > live.length ? overdueRate > liveRate : overdue === live.length && overdueRate > 3 * liveRate;
-    if (isMajority) return deadlineOf(sender);
+  let rate = steady.reduce((sum, sender) => sum + rateOf(sender), 0) / 2;
+  for (const sender of steady) {
+    rate -= rateOf(sender);
+    if (rate < 0) return deadlineOf(sender);
   }
   return Infinity;
 }

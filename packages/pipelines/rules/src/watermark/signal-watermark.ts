@@ -1,9 +1,10 @@
 // The watermark of one tenant's signal. It has no clock and no I/O. See docs/design/rules.md.
 //
-//            most steady senders are overdue            most have returned
-//   current ─────────────────────────────────▶ stalled ────────────────────▶ settling
-//      ▲────────────── the wait has reached its bound ─┘                        │
-//      └────────────── all backlogs have arrived, or 15 s have passed ──────────┘
+//        an outage, or all senders are overdue     a request arrives      the senders of most rows are back
+//   flowing ───────────────────────────▶ silent ─────────────────▶ returning ─────────────────────▶ settling
+//      ▲──────────── the bound is reached ──┘                          │                               │
+//      ├──────────── the others have had time for a retry ─────────────┘                               │
+//      └──────────── all backlogs have arrived, or 15 s have passed ───────────────────────────────────┘
 import {
   type Arrival,
   deadlineOf,
@@ -11,8 +12,10 @@ import {
   isOverdue,
   jitterMs,
   lagMsMax,
+  lastDeadline,
+  lateMsMin,
   learn,
-  majorityDeadline,
+  medianDeadline,
   newSender,
   rateOf,
   type Sender,
@@ -24,7 +27,9 @@ import {
   keepLateSender,
   lacksRows,
   newStall,
+  phaseOf,
   type Stall,
+  settleMsMax,
   settleMsOf,
   staysBehind,
 } from './stall.ts';
@@ -43,10 +48,10 @@ export interface Watermark {
   readonly holes: readonly Interval[];
   /** Rows since `sinceMs` have arrived at `untilMs`, after the watermark had passed them. */
   readonly late?: Interval | undefined;
-  /** While it stands still: the time of the silent senders' newest row, and when acceptors last came back. */
-  readonly stall?: { readonly silentSinceMs: number; readonly resumedMs: number } | undefined;
-  /** While only a minority of the senders delivers: the time that it has reached. */
-  readonly minorityMs?: number | undefined;
+  /** While it stands still: the silent senders, the time of their newest row, and when acceptors last came back. */
+  readonly stall?: { readonly names: readonly string[]; readonly silentSinceMs: number; readonly resumedMs: number };
+  /** When an acceptor last rejected a request to shed load. */
+  readonly shedMs?: number | undefined;
 }
 
 /** It is stored as JSON: docs/formats/rules.md. */
@@ -61,6 +66,7 @@ export interface SignalState {
   cutOffMs?: number;
   /** The last time at which a silence turned out to be only a pause. */
   pausedMs?: number;
+  shedMs?: number;
   stall?: Stall | undefined;
   late?: Interval;
 }
@@ -79,7 +85,7 @@ const traits = {
 
 /** A backlog with this share of the usual rows is complete. */
 const completeShare = 0.99;
-/** The longest silence that rules wait for if its senders may just have ended. It raises no alert. */
+/** Rules wait this long for a signal that may only be pausing. It raises no alert. */
 const doubtfulSilenceMsMax = 115_000;
 /** A signal that has paused may do so again within this time. One that has flowed for `provenMs` is not expected to. */
 const pauseKeptMs = 24 * 3_600_000;
@@ -88,6 +94,7 @@ const provenMs = 30 * 60_000;
 const sendersMax = 64;
 /** A hole outlasts the wait, because missing senders may still return, and ranges reach back into it. */
 const holeTailMsMax = 25_000;
+/** A silent sender counts as ended when others have got through for this long. */
 const forgetAfterMs = 30_000;
 const keptMs = 20 * 60_000;
 /** The state is read and stored this often, so the last arrivals before a restart are unknown. */
@@ -95,6 +102,8 @@ export const observeEveryMs = 5000;
 
 export class SignalWatermark {
   readonly state: SignalState;
+  /** Whether another signal shows that senders get through. */
+  isReachable = false;
   readonly #traits: typeof traits.metrics;
   readonly #waitMsMax: number;
 
@@ -106,18 +115,15 @@ export class SignalWatermark {
 
   /** The watermark, if the arrivals up to `knownMs` are known. */
   at(knownMs: number): Watermark {
-    const { senders, holes, late, stall, resumedMs, pausedMs = 0 } = this.state;
-    if (knownMs - pausedMs < pauseKeptMs && !this.#isOutage) return { timeMs: knownMs, holes, late };
-    if (!stall) return { timeMs: Math.min(knownMs, this.#deadlineOf(senders)), holes, late };
-    const { sinceMs, firstArrivalMs = Infinity, returnedMs } = stall;
-    const hasMinority = returnedMs === undefined && knownMs - firstArrivalMs > observeEveryMs;
-    const minorityMs = hasMinority ? Math.max(...senders.map(deadlineOf)) : undefined;
+    const { holes, late, stall, resumedMs, shedMs } = this.state;
+    const current = { timeMs: knownMs, holes, late, shedMs };
+    if (this.#ignoresSilence(knownMs)) return current;
+    if (!stall) return { ...current, timeMs: Math.min(knownMs, this.#deadlineMs) };
+    const names = this.#awaited.filter((one) => isOverdue(one, knownMs)).map(({ name = 'unknown' }) => name);
     return {
-      timeMs: sinceMs,
-      holes,
-      late,
-      stall: { silentSinceMs: this.#silentSinceMs(stall), resumedMs },
-      minorityMs,
+      ...current,
+      timeMs: stall.sinceMs,
+      stall: { names, silentSinceMs: this.#silentSinceMs(stall), resumedMs },
     };
   }
 
@@ -125,19 +131,19 @@ export class SignalWatermark {
     const { senders, stall } = this.state;
     const shared = senders.length >= sendersMax ? senders[arrival.sender % sendersMax] : undefined;
     const sender = senders.find(({ id }) => id === arrival.sender) ?? shared;
-    if (stall) stall.firstArrivalMs ??= arrival.atMs;
-    if (sender && stall?.backlogs[sender.id]) addToBacklog(stall, sender, arrival);
-    else {
+    const isAwaited = sender && stall?.backlogs[sender.id];
+    if (!isAwaited || deadlineOf(sender) + lateMsMin < (stall.ignoredMs ?? stall.sinceMs))
       this.#noteIfLate(sender, arrival);
-      if (sender) learn(sender, arrival, this.#traits.steadyAfterLags);
-      else senders.push(newSender(arrival));
-    }
+    if (stall) stall.firstArrivalMs ??= arrival.atMs;
+    if (isAwaited) addToBacklog(stall, sender, arrival);
+    else if (sender) learn(sender, arrival, this.#traits.steadyAfterLags);
+    else senders.push(newSender(arrival));
   }
 
   /** Acceptors have taken no writes in this time, so even senders that aren't steady may have a backlog. */
   noteOutage({ sinceMs, untilMs }: Interval): void {
     const { state } = this;
-    state.stall ??= newStall(Math.min(sinceMs, this.#deadlineOf(state.senders)), state.senders);
+    state.stall ??= newStall(Math.min(sinceMs, this.#deadlineMs), state.senders);
     state.resumedMs = untilMs;
     state.cutOffMs = untilMs;
     state.stall.firstArrivalMs = undefined;
@@ -157,9 +163,11 @@ export class SignalWatermark {
     if (state.stall && !this.#endsStall(state.stall, nowMs)) return;
     state.stall = undefined;
     state.holes = state.holes.filter(({ untilMs }) => nowMs - untilMs < keptMs);
-    const deadlineMs = this.#deadlineOf(state.senders);
+    const deadlineMs = this.#deadlineMs;
+    // A steady sender has ended only if others have got through since.
+    const heardMs = Math.max(state.shedMs ?? 0, ...state.senders.map(({ newestMs }) => newestMs));
     const isGone = (sender: Sender): boolean =>
-      sender.lagMs > lagMsMax || nowMs - deadlineOf(sender) > (sender.isSteady ? forgetAfterMs : lagMsMax);
+      sender.lagMs > lagMsMax || deadlineOf(sender) < (sender.isSteady ? heardMs - forgetAfterMs : nowMs - lagMsMax);
     if (deadlineMs + jitterMs < nowMs) state.stall = newStall(deadlineMs, state.senders);
     else this.#forget(state.senders.filter(isGone), nowMs);
   }
@@ -174,8 +182,15 @@ export class SignalWatermark {
     return stall !== undefined && cutOffMs >= stall.sinceMs;
   }
 
-  #deadlineOf(senders: readonly Sender[]): number {
-    return majorityDeadline(senders, this.state.cutOffMs);
+  /** When a stall begins unless more arrives. A sender that was rejected isn't silent: it is waiting to retry. */
+  get #deadlineMs(): number {
+    const { senders, cutOffMs = 0, shedMs = -Infinity } = this.state;
+    const medianMs = medianDeadline(senders);
+    return medianMs <= cutOffMs ? medianMs : Math.max(lastDeadline(senders), shedMs + lagMsMax);
+  }
+
+  #ignoresSilence(nowMs: number): boolean {
+    return !this.#isOutage && (this.isReachable || nowMs - (this.state.pausedMs ?? 0) < pauseKeptMs);
   }
 
   #silentSinceMs({ sinceMs }: Stall): number {
@@ -205,65 +220,86 @@ export class SignalWatermark {
   }
 
   #endsStall(stall: Stall, nowMs: number): boolean {
-    if (this.#hasMajorityReturned(stall, nowMs)) stall.returnedMs ??= nowMs;
-    if (stall.returnedMs !== undefined) return this.#hasSettled(stall, stall.returnedMs, nowMs);
-    if (nowMs < this.#boundOf(stall, nowMs)) return false;
-    if (this.#traits.mayPause && !this.#isOutage) this.state.pausedMs = nowMs;
+    const { shedMs = 0, resumedMs } = this.state;
+    if (this.#ignoresSilence(nowMs)) stall.ignoredMs = nowMs;
+    if (shedMs > Math.max(stall.sinceMs, resumedMs)) stall.firstArrivalMs ??= shedMs;
+    if (this.#haveMostReturned(stall, nowMs)) stall.returnedMs ??= nowMs;
+    const phase = phaseOf(stall);
+    const isComplete = (one: Sender): boolean => !isOverdue(one, nowMs) && !lacksRows(stall, one, completeShare);
+    if (phase === 'settling' && this.#awaited.length > 0 && !stall.unorderedMs && this.#awaited.every(isComplete))
+      return true;
+    if (nowMs < this.#endOfPhase(stall)) return false;
+    if (phase !== 'silent') this.#recordLosses(stall, stall.returnedMs ?? stall.firstArrivalMs!, nowMs);
+    else if (this.#traits.mayPause && !this.#isOutage) this.state.pausedMs = nowMs;
     else this.state.holes.push({ sinceMs: stall.sinceMs, untilMs: nowMs });
-    this.#forget(
-      this.#awaited.filter((sender) => isOverdue(sender, nowMs)),
-      nowMs,
-    );
+    const isGone = (one: Sender): boolean =>
+      isOverdue(one, nowMs) && !(phase === 'settling' && stall.backlogs[one.id]!.hasReturned);
+    this.#forget(this.#awaited.filter(isGone), nowMs);
     return true;
   }
 
-  #hasMajorityReturned(stall: Stall, nowMs: number): boolean {
+  #haveMostReturned(stall: Stall, nowMs: number): boolean {
     const before = this.#awaited.map((sender) => ({ ...sender, newestMs: stall.backlogs[sender.id]!.fromMs }));
     if (before.length === 0) return stall.firstArrivalMs !== undefined;
-    return this.#deadlineOf(this.state.senders) > Math.min(nowMs, Math.max(stall.sinceMs, this.#deadlineOf(before)));
+    return medianDeadline(this.#awaited) > Math.min(nowMs, Math.max(stall.sinceMs, medianDeadline(before)));
+  }
+
+  #endOfPhase(stall: Stall): number {
+    const { sinceMs, firstArrivalMs = 0, returnedMs = 0, backlogs } = stall;
+    switch (phaseOf(stall)) {
+      case 'silent':
+        return this.#boundOf(stall);
+      case 'returning': {
+        const openMs = Math.max(firstArrivalMs, this.state.cutOffMs ?? 0);
+        // If only new senders deliver, they have probably replaced the others.
+        const limitMs = Object.values(backlogs).some(({ hasReturned }) => hasReturned) ? forgetAfterMs : settleMsMax;
+        const retryMs = Math.min(backoffAfter(openMs - sinceMs), this.#isOutage ? Infinity : limitMs);
+        return Math.min(this.#boundOf(stall), openMs + retryMs);
+      }
+      case 'settling':
+        return returnedMs + Math.min(settleMsOf(stall, returnedMs), this.#waitMsMax);
+    }
   }
 
   /** When rules stop waiting. A short burst of rows is no reason for a long wait, nor is a signal without steady senders. */
-  #boundOf(stall: Stall, nowMs: number): number {
+  #boundOf(stall: Stall): number {
     const { waitPerHistory, unknownWaitMsMax, mayPause } = this.#traits;
     const { resumedMs } = this.state;
     const historyMs = Math.max(0, ...this.#awaited.map(({ firstMs }) => stall.sinceMs - firstMs));
     const unknownMs = Math.min(backoffAfter(resumedMs - stall.sinceMs), unknownWaitMsMax);
     const waitMs = Math.min(this.#waitMsMax, Math.max(unknownMs, waitPerHistory * historyMs));
-    const isUndisturbed = (sender: Sender): boolean =>
-      !isOverdue(sender, nowMs) && !stall.backlogs[sender.id]!.hasReturned;
-    const mayHaveEnded = !this.#isOutage && ((mayPause && historyMs < provenMs) || this.#awaited.some(isUndisturbed));
+    const mayHaveEnded = !this.#isOutage && mayPause && (this.isReachable || historyMs < provenMs);
     const boundMs = Math.max(stall.sinceMs, resumedMs) + waitMs;
     return mayHaveEnded ? Math.min(boundMs, this.#silentSinceMs(stall) + doubtfulSilenceMsMax) : boundMs;
   }
 
-  #hasSettled(stall: Stall, returnedMs: number, nowMs: number): boolean {
+  /** Decides whether the rows that are still missing are a hole, a pause, or a change of their senders. */
+  #recordLosses(stall: Stall, returnedMs: number, nowMs: number): void {
     const { sinceMs, backlogs } = stall;
     const awaited = this.#awaited;
     const returned = awaited.filter(({ id }) => backlogs[id]!.hasReturned);
-    // Nobody was cut off: the silent senders were replaced, or are a minority after all.
-    if (!this.#isOutage && returned.length === 0) return true;
-    const isComplete = (one: Sender): boolean => !isOverdue(one, nowMs) && !lacksRows(stall, one, completeShare);
-    if (awaited.length > 0 && !stall.unorderedMs && awaited.every(isComplete)) return true;
-    const settleMs = Math.min(settleMsOf(stall, returnedMs), this.#waitMsMax);
-    if (nowMs - returnedMs < settleMs) return false;
+    // Nobody was cut off: the silent senders were replaced.
+    if (!this.#isOutage && returned.length === 0) return;
     const lossy = awaited.filter((one) => lacksRows(stall, one, this.#traits.lossBelowShare, one.lagMs));
-    const missing = awaited.filter((one) => isOverdue(one, nowMs) && !returned.includes(one));
+    // One late delivery doesn't show that the other senders were cut off.
+    const wasCutOff = this.#isOutage || returnedMs - sinceMs > lateMsMin;
+    const lacksSender = wasCutOff && awaited.some((one) => isOverdue(one, nowMs) && !returned.includes(one));
     // If the only sender returns without any backlog, and SignalDB has worked, that was a real absence.
     const hasNoBacklog = (one: Sender): boolean => lacksRows(stall, one, 1.5, returnedMs - sinceMs);
     const isPause = !this.#isOutage && (this.#traits.mayPause || (awaited.length === 1 && awaited.every(hasNoBacklog)));
     if (awaited.length === 0) this.state.holes.push({ sinceMs, untilMs: nowMs });
-    else if (!isPause && lossy.length + missing.length > 0)
-      this.state.holes.push({ sinceMs, untilMs: nowMs + Math.min(2 * settleMs, holeTailMsMax) });
+    else if (!isPause && (lossy.length > 0 || lacksSender))
+      this.state.holes.push({
+        sinceMs,
+        untilMs: nowMs + Math.min(2 * (nowMs - returnedMs), 2 * this.#waitMsMax, holeTailMsMax),
+      });
     if (isPause && this.#traits.mayPause && returned.every((one) => lacksRows(stall, one, 0.75)))
       this.state.pausedMs = nowMs;
-    this.#forget(missing, nowMs);
-    if (this.#isOutage) return true;
+    if (this.#isOutage) return;
     // Without an outage, these senders have changed their rate or their interval, which have to be learned again.
     const changed = [...lossy];
     for (const one of awaited)
       if (staysBehind(stall, one, nowMs) && !keepLateSender(stall, one, nowMs)) changed.push(one);
     this.#forget(changed, nowMs);
-    return true;
   }
 }

@@ -15,15 +15,23 @@ export interface Stall {
   readonly sinceMs: number;
   /** The backlog of each sender, keyed by the sender's id. */
   readonly backlogs: Record<number, Backlog>;
-  /** When the first rows arrived again, and when those of the majority did. */
+  /** When the first request arrived again, and when the senders of most rows had returned. */
   firstArrivalMs?: number | undefined;
   returnedMs?: number | undefined;
   /** When rows last arrived out of order. */
   unorderedMs?: number;
+  /** Until when rules have ignored the stall. */
+  ignoredMs?: number;
 }
 
-/** After the majority has returned, rules wait this long for the rest. */
-const settleMsMax = 15_000;
+/** See the diagram in signal-watermark.ts. */
+export function phaseOf({ firstArrivalMs, returnedMs }: Stall): 'silent' | 'returning' | 'settling' {
+  if (returnedMs !== undefined) return 'settling';
+  return firstArrivalMs === undefined ? 'silent' : 'returning';
+}
+
+/** Rules wait this long for the last senders. */
+export const settleMsMax = 15_000;
 /** A Collector retries each of its oldest batches separately, within 45 s. Each one prolongs the wait. */
 const unorderedPauseMsMax = 15_000;
 const unorderedSettleMsMax = 50_000;
@@ -62,7 +70,7 @@ export function lacksRows({ backlogs }: Stall, sender: Sender, share: number, to
   return rows < share * rateOf(sender) * (sender.newestMs - fromMs - toleranceMs);
 }
 
-/** How long rules wait for missing rows after the majority has returned. */
+/** How long rules wait for missing rows in the phase `settling`. */
 export function settleMsOf({ sinceMs, unorderedMs = 0 }: Stall, returnedMs: number): number {
   const wantedMs = Math.max(
     settleMsMax,

@@ -12,6 +12,7 @@ interface Sender {
   /** How many seconds its clock is behind. */
   readonly behind?: number;
   readonly id?: number;
+  readonly sends?: string;
 }
 
 interface Faults {
@@ -20,6 +21,7 @@ interface Faults {
   readonly frozen?: Seconds;
   readonly noRouter?: Seconds;
   readonly noRunner?: Seconds;
+  readonly sheds?: Seconds;
   readonly waitMsMax?: number;
 }
 
@@ -31,7 +33,7 @@ const isIn = (range: Seconds | undefined, second: number) =>
 /** Plays 1,000 seconds. Returns the seconds in which rules wait, and the holes. */
 function play(
   senders: readonly Sender[],
-  { signal = 'metrics', down, frozen, noRunner, noRouter, waitMsMax = 300_000 }: Faults,
+  { signal = 'metrics', down, frozen, noRunner, noRouter, sheds, waitMsMax = 300_000 }: Faults,
 ) {
   let watermarks = new TenantWatermarks(waitMsMax, { atMs: startMs, signals: {} });
   const sent = senders.map(({ lives }) => lives?.[0] ?? 0);
@@ -40,11 +42,14 @@ function play(
   for (let second = 1; second < 1000; second++) {
     if (isIn(down, second) || isIn(frozen, second)) continue;
     const atMs = msOf(second);
-    for (const [i, { every = 5, rows = 10, lives, cutOff, drops, behind = 0, id = i }] of senders.entries()) {
+    for (const [
+      i,
+      { every = 5, rows = 10, lives, cutOff, drops, behind = 0, id = i, sends = signal },
+    ] of senders.entries()) {
       const newest = second - (second % every);
       if (newest <= sent[i]! || isIn(cutOff, second) || (lives && !isIn(lives, second))) continue;
       const batches = drops ? 1 : (newest - sent[i]!) / every;
-      arrivals.push({ signal, sender: id, atMs, rows: rows * batches, newestMs: msOf(newest - behind) });
+      arrivals.push({ signal: sends, sender: id, atMs, rows: rows * batches, newestMs: msOf(newest - behind) });
       sent[i] = newest;
     }
     if (isIn(noRunner, second)) continue;
@@ -55,8 +60,11 @@ function play(
     }
     const keptSinceMs = atMs - 180_000;
     const startedMs = down && second >= down[1] ? msOf(down[1]) : 0;
+    const shed = isIn(sheds, second) ? [{ signal, atMs }] : [];
     const kept = arrivals.splice(0).filter((one) => one.atMs >= keptSinceMs);
-    watermarks.observe([{ startedMs, keptSinceMs, arrivals: kept }], atMs, { hasRouter: !isIn(noRouter, second) });
+    watermarks.observe([{ startedMs, keptSinceMs, arrivals: kept, shed }], atMs, {
+      hasRouter: !isIn(noRouter, second),
+    });
     if (watermarks.of(signal).timeMs >= atMs) continue;
     if (waits.at(-1)?.[1] === second) waits.at(-1)![1]!++;
     else waits.push([second, second + 1]);
@@ -92,14 +100,47 @@ test.each<[string, Sender[], Faults, string]>([
   ],
   ['the largest sender dies', [{ ...dies, rows: 1e6 }, ...times(2, { every: 1 })], {}, ''],
   ['many small senders end', [...times(9, dies), { rows: 1e6 }], {}, ''],
-  ['all pods are replaced', [...times(3, dies), ...times(3, { lives: [300, 1000] })], {}, 'wait 301-305'],
+  ['all pods are replaced', [...times(3, dies), ...times(3, { lives: [300, 1000] })], {}, 'wait 301-318'],
+  ['120 of 200 senders end', [...times(120, dies), ...times(80, {})], {}, ''],
+  ['a job ends beside a slow sender', [...times(4, dies), { every: 60 }], {}, ''],
+  ['a job ends, and the last sender is a little late', [dies, dies, { cutOff: [310, 314] }], {}, 'wait 311-325'],
+  ['a job ends while SignalDB is down', [dies, dies, {}], { down: [300, 320] }, 'wait 320-357, hole 299-382'],
+  ['jobs come and go', [{}, ...[0, 300, 600].flatMap((at) => times(4, { lives: [at, at + 120] }))], {}, ''],
+  ['senders move behind a gateway', [...times(6, dies), { rows: 54, lives: [295, 1000] }], {}, ''],
+  [
+    'a fast and a slow sender are cut off',
+    [{ cutOff: [305, 400] }, { cutOff: [305, 400], every: 60 }],
+    {},
+    'wait 361-400, late 300-400',
+  ],
+  ['logs are cut off while metrics arrive', [cutOff, { sends: 'metrics' }], { signal: 'logs' }, 'late 295-400'],
+  ['logs are cut off with metrics', [cutOff, { ...cutOff, sends: 'metrics' }], { signal: 'logs' }, 'wait 303-400'],
+  [
+    'a job with all metrics and most logs ends',
+    [dies, dies, {}, { ...dies, sends: 'metrics' }],
+    { signal: 'logs' },
+    '',
+  ],
+  ['the only sender is shed', [{ cutOff: [300, 700] }], { sheds: [300, 700] }, 'late 295-700'],
+  [
+    'the only sender returns, and is shed',
+    [{ cutOff: [300, 700] }],
+    { sheds: [400, 700] },
+    'wait 301-415, late 295-700',
+  ],
   ['a few writes by hand', [{ every: 20, lives: [0, 70] }], {}, ''],
   ['rows come now and then', [{ ...dies, every: 100 }], { signal: 'logs' }, ''],
   ['a burst of lines ends', [{ every: 1, lives: [0, 11] }], { signal: 'logs' }, 'wait 12-41'],
   ['the ingress is down', [cutOff], {}, 'wait 301-400'],
-  ['most senders are cut off', [cutOff, cutOff, {}], {}, 'wait 301-400'],
-  ['a large sender is cut off beside a small one', [{ ...cutOff, rows: 1000 }, {}], {}, 'wait 301-400'],
-  ['a minority returns first', [cutOff, cutOff, { cutOff: [300, 330] }], {}, 'wait 301-400'],
+  ['most senders are cut off', [cutOff, cutOff, {}], {}, 'late 295-400'],
+  ['a large sender is cut off beside a small one', [{ ...cutOff, rows: 1000 }, {}], {}, 'late 295-400'],
+  ['a minority returns first', [cutOff, cutOff, { cutOff: [300, 375] }], {}, 'wait 301-400'],
+  [
+    'a minority returns long before the rest',
+    [cutOff, cutOff, { cutOff: [300, 330] }],
+    {},
+    'wait 301-360, hole 300-385, late 295-400',
+  ],
   ['a minority returns a little later', [cutOff, cutOff, { cutOff: [300, 412] }], {}, 'wait 301-412'],
   [
     'one of two senders with the same address returns later',
@@ -109,12 +150,12 @@ test.each<[string, Sender[], Faults, string]>([
   ],
   ['a minority stays away', [cutOff, cutOff, dies], {}, 'wait 301-415, hole 300-440'],
   ['the only sender pauses', [{ ...cutOff, drops: true }], {}, 'wait 301-415'],
-  ['four pods become one', [...times(3, dies), {}], {}, 'wait 301-410, hole 300-410'],
+  ['four pods become one', [...times(3, dies), {}], {}, ''],
   [
     'the router is down, which only the largest sender uses',
     [{ ...cutOff, rows: 1e6 }, {}, {}],
     { noRouter: [303, 398] },
-    'wait 301-400',
+    'wait 303-400',
   ],
   [
     'the router is down, and the only sender drops its rows',

@@ -1,6 +1,7 @@
 // The watermarks of a tenant's signals, from the reports of all acceptors. It has no clock and no I/O.
 import type { Arrival } from './senders.ts';
 import { observeEveryMs, type SignalState, SignalWatermark, type Watermark } from './signal-watermark.ts';
+import { phaseOf } from './stall.ts';
 
 /** What one acceptor has received since its last report. Times are Unix milliseconds. */
 export interface ArrivalReport {
@@ -8,6 +9,8 @@ export interface ArrivalReport {
   /** It has discarded the arrivals before this time. */
   readonly keptSinceMs: number;
   readonly arrivals: readonly (Arrival & { readonly signal: string })[];
+  /** When it last rejected a request of each signal to shed load. */
+  readonly shed?: readonly { readonly signal: string; readonly atMs: number }[];
 }
 
 /** The part of a checkpoint from which the next runner continues. */
@@ -82,22 +85,31 @@ export class TenantWatermarks implements Watermarks {
     const wasClockSetBack = nowMs < sinceMs - observeEveryMs;
     if (hasMissedArrivals && !hasStoodStill) for (const { state } of this.#signals.values()) state.senders = [];
     if (wasClockSetBack || nowMs - sinceMs > resumeMsMax) this.#reset({});
+    for (const { signal, atMs } of reports.flatMap(({ shed = [] }) => shed)) {
+      const state = this.#signals.get(signal)?.state;
+      if (state) state.shedMs = Math.max(state.shedMs ?? 0, atMs);
+    }
     const before = hasStoodStill && !hasRestarted ? arrivals.filter(({ atMs }) => atMs < resumedMs) : [];
     this.#add(before);
     if (hasRestarted || hasStoodStill)
       for (const signal of this.#signals.values()) signal.noteOutage({ sinceMs, untilMs: resumedMs });
     this.#add(arrivals.slice(before.length));
-    // Metrics don't pause, so their stall shows that the other signals are cut off too.
-    const { stall } = this.#signals.get('metrics')!.state;
-    const lacksMetrics =
-      stall !== undefined && stall.returnedMs === undefined && nowMs - stall.sinceMs > observeEveryMs;
     for (const [name, signal] of this.#signals) {
-      if (!hasRouter || (lacksMetrics && name !== 'metrics')) signal.state.cutOffMs = nowMs;
+      if (!hasRouter) signal.state.cutOffMs = nowMs;
+      if (name !== 'metrics') this.#compareWithMetrics(signal, nowMs);
       signal.advance(nowMs);
     }
     this.#atMs = nowMs;
     this.#storedMs = undefined;
     this.#current.clear();
+  }
+
+  /** Metrics don't pause, so they show whether a silent signal is cut off. */
+  #compareWithMetrics(signal: SignalWatermark, nowMs: number): void {
+    const { stall, senders } = this.#signals.get('metrics')!.state;
+    signal.isReachable = !stall && senders.some(({ isSteady }) => isSteady);
+    const areSilent = [stall, signal.state.stall].every((one) => one && phaseOf(one) === 'silent');
+    if (areSilent && nowMs - stall!.sinceMs > observeEveryMs) signal.state.cutOffMs = nowMs;
   }
 
   /** Replays arrivals second by second, so that the result doesn't depend on how often acceptors are asked. */

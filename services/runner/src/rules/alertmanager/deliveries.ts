@@ -6,7 +6,7 @@ import { operatorYamlLimits, parseYaml, plainYaml } from '@signaldb/runtime';
 import { z } from 'zod';
 import { isHeartbeat } from '../heartbeat.ts';
 import type { AlertDelivery } from '../notifier.ts';
-import type { Receiver } from '../receivers.ts';
+import { nameOf, type Receiver } from '../receivers.ts';
 import { alertmanagersIn, askEach, type Caller, callAlertmanager, configTextOf } from './api.ts';
 
 const ids = z.array(z.string()).nullish();
@@ -69,7 +69,6 @@ export async function describeDeliveries(
 ): Promise<ListPart> {
   const managers = alerts.length > 0 ? alertmanagersIn(receivers) : [];
   const { results, warnings } = await askEach(managers, (manager) => alertsOf(manager, caller));
-  const hooks = receivers.filter(({ kind }) => kind !== 'alertmanager');
   // Most receivers don't get the heartbeat, although it has their receipts.
   const pages = alerts.filter((alert) => !isHeartbeat(alert));
   const items = pages.map(({ labels, sentLabels, outcomes }) => {
@@ -80,13 +79,9 @@ export async function describeDeliveries(
       const known = knownAt(receiver);
       // An Alertmanager loses its alerts in a restart, and gets them again within a minute.
       const isThere = results.has(receiver) ? known !== undefined : isAccepted;
-      // Even the host of a webhook can be a secret.
-      const name = hooks.includes(receiver)
-        ? `webhook ${hooks.indexOf(receiver) + 1}`
-        : `Alertmanager ${receiver.host}`;
       const suppression = silencedBy.length > 0 ? 'silenced' : known && suppressionOf(known);
       return {
-        name: receiver.saved?.name ?? name,
+        name: nameOf(receiver, receivers),
         owner: receiver.saved?.owner,
         state: failure ? 'failed' : (suppression ?? (isThere ? 'delivered' : 'sending')),
         error: failure,

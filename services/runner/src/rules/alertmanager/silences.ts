@@ -23,7 +23,7 @@ const silenceJson = z.object({
   comment: z.string(),
 });
 type Matcher = Silence['matchers'][number];
-type Creation = Extract<SilenceRequest, { kind: 'create' }>;
+type Creation = Extract<SilenceRequest, { kind: 'create' | 'update' }>;
 
 const statusJson = z.object({
   cluster: z.object({ name: z.string().optional(), peers: z.array(z.object({ name: z.string() })).nullish() }),
@@ -95,16 +95,23 @@ function list({ copies, warnings }: Stored): ListPart {
   return { items: [...active, ...pending, ...expired.reverse().slice(0, expiredListedMax)], warnings };
 }
 
-function bodyOf(request: Creation, defaultStartMs: number): Omit<Silence, 'id' | 'status'> {
+/** With the id and the start of the silence that it replaces, Alertmanager changes that one in place. */
+function bodyOf(request: Creation, newStartMs: number, replaced: Silence | undefined) {
+  const defaultStartMs = replaced?.status.state === 'active' ? Date.parse(replaced.startsAt) : newStartMs;
   const { tenant, matchers, startsAtMs = defaultStartMs, endsAtMs, createdBy, comment } = request;
   const own = { name: tenantLabel, value: tenant === defaultTenant ? '' : tenant, isRegex: false, isEqual: true };
   const [startsAt, endsAt] = [new Date(startsAtMs).toISOString(), new Date(endsAtMs).toISOString()];
-  return { matchers: [...matchers, own], startsAt, endsAt, createdBy, comment };
+  return { ...(replaced && { id: replaced.id }), matchers: [...matchers, own], startsAt, endsAt, createdBy, comment };
 }
 
-async function post(manager: Receiver, request: Creation, caller: Caller): Promise<string> {
+async function post(
+  manager: Receiver,
+  request: Creation,
+  replaced: Silence | undefined,
+  caller: Caller,
+): Promise<string> {
   async function postWith(matchers: readonly Matcher[]): Promise<string> {
-    const body = bodyOf({ ...request, matchers: [...matchers] }, Date.now() - backdatingMs);
+    const body = bodyOf({ ...request, matchers: [...matchers] }, Date.now() - backdatingMs, replaced);
     const created = z.object({ silenceID: z.string() });
     return (await callAlertmanager(manager, { method: 'POST', path: 'silences', body }, created, caller)).silenceID;
   }
@@ -115,10 +122,20 @@ async function post(manager: Receiver, request: Creation, caller: Caller): Promi
   });
 }
 
+function copiesOf({ copies, warnings }: Stored, id: string): Silence[] {
+  const found = copies.find((same) => same.some((silence) => silence.id === id));
+  if (!found && warnings.length > 0) fail(Status.UNAVAILABLE, warnings.join('\n'));
+  return found ?? fail(Status.NOT_FOUND, 'the tenant has no such silence');
+}
+
 async function create(stored: Stored, request: Creation, caller: Caller): Promise<ListPart> {
   if (request.matchers.some(({ name }) => classicName(name) === tenantLabel))
     fail(Status.INVALID_ARGUMENT, `a silence can't name ${tenantLabel}; it applies to the tenant of its request`);
-  const current = stored.copies.map(([silence]) => silence!).filter(isCurrent);
+  const replaced = request.kind === 'update' ? copiesOf(stored, request.id).filter(isCurrent) : [];
+  if (replaced.some((silence) => !tenantOf(silence)))
+    fail(Status.INVALID_ARGUMENT, 'this silence applies to all tenants; change it in Alertmanager');
+  const replacedIn = (silences: readonly Silence[]) => silences.find((one) => replaced.includes(one));
+  const current = stored.copies.map(([silence]) => silence!).filter((one) => isCurrent(one) && !replaced.includes(one));
   const [team, teamMax] = [ownerOfSilence(request.matchers), silencesMax * ruleLimits.teamShare];
   if (team && current.filter(({ matchers }) => ownerOfSilence(matchers) === team).length >= teamMax)
     fail(Status.INVALID_ARGUMENT, `the team has ${teamMax} silences, which is the limit; end some`);
@@ -135,16 +152,17 @@ async function create(stored: Stored, request: Creation, caller: Caller): Promis
     const { name, peers } = statuses.results.get(manager)?.cluster ?? {};
     if (informedPeers.has(name)) continue;
     try {
-      ids.push(await post(manager, request, caller));
+      ids.push(await post(manager, request, replacedIn(stored.results.get(manager)!), caller));
       for (const peer of peers ?? []) informedPeers.add(peer.name);
     } catch (error) {
       errors.push(error as AlertmanagerError);
     }
   }
   const warnings = [...stored.warnings, ...errors.map(({ message }) => message)];
-  if (stored.needsSaving && (ids.length > 0 || managers.length === 0)) {
+  const saved = replacedIn(stored.saved);
+  if ((stored.needsSaving || saved) && (ids.length > 0 || managers.length === 0)) {
     try {
-      ids.push(await saveSilence(stored.documents, request.tenant, bodyOf(request, Date.now())));
+      ids.push(await saveSilence(stored.documents, request.tenant, bodyOf(request, Date.now(), saved)));
     } catch (error) {
       if (ids.length === 0) throw error;
       warnings.push(`the silence doesn't apply to webhooks: ${(error as Error).message}`);
@@ -157,9 +175,7 @@ async function create(stored: Stored, request: Creation, caller: Caller): Promis
 
 /** Only ids from the caller's own list reach a URL. */
 async function end(stored: Stored, id: string, caller: Caller): Promise<ListPart> {
-  const copies = stored.copies.find((same) => same.some((silence) => silence.id === id));
-  if (!copies && stored.warnings.length > 0) fail(Status.UNAVAILABLE, stored.warnings.join('\n'));
-  if (!copies) fail(Status.NOT_FOUND, 'the tenant has no such silence');
+  const copies = copiesOf(stored, id);
   for (const silence of stored.saved.filter((one) => copies.includes(one) && isCurrent(one)))
     await saveSilence(stored.documents, caller.tenant, { ...silence, endsAt: new Date().toISOString() });
   const { warnings } = await askEach([...stored.results.keys()], async (manager) => {
@@ -181,5 +197,5 @@ export async function answerSilences(
   const caller = { tenant: request.tenant, signal };
   const stored = await read(rules, request, caller);
   if (request.kind === 'list') return list(stored);
-  return request.kind === 'create' ? create(stored, request, caller) : end(stored, request.id, caller);
+  return request.kind === 'end' ? end(stored, request.id, caller) : create(stored, request, caller);
 }

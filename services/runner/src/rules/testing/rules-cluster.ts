@@ -1,24 +1,33 @@
 // Runners with their real supervisors and groups, around a clock, a store of rules and a webhook that a test controls.
 import { setImmediate } from 'node:timers/promises';
+import { memoryDocuments } from '@signaldb/cluster/testing/memory-documents';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { RuleGroupRecord, RuleStore } from '@signaldb/protocol';
-import { type RuleStorage, readRuleGroup } from '@signaldb/rules';
+import type { DocumentRecord, RecentArrivals, RuleGroupRecord, RuleStore } from '@signaldb/protocol';
+import { readRuleGroup, UnavailableError } from '@signaldb/rules';
 import type { Clock } from '../clock.ts';
 import { rulesConfig } from '../config.ts';
 import type { RulesHost } from '../rules-host.ts';
 import { RuleSupervisor } from '../supervisor.ts';
-import { TenantRules } from '../tenant-rules.ts';
+import { type StorageFactory, TenantRules } from '../tenant-rules.ts';
+import { teams } from './saved-routes.ts';
 
 export class RulesCluster {
   nowMs = 1_800_000_000_000;
   /** The control plane's groups, by name. */
   readonly records = new Map<string, RuleGroupRecord>();
+  readonly documents: DocumentRecord[] = [];
+  /** Changes to the default settings, for runners that start afterwards. */
+  settings = {};
   /** The ids of the runners that have a lease. */
   readonly members = new Set<string>();
-  readonly queries: { runner: string; expr: string; timeMs: number }[] = [];
+  readonly queries: { runner: string; owner: string | undefined; expr: string; timeMs: number }[] = [];
   /** What the webhook has received, such as `Down firing`. */
   readonly notifications: string[] = [];
   readonly errors: string[] = [];
+  /** The queries for which no querier is available. */
+  readonly unavailable = new Set<string>();
+  /** What the acceptor reports at each request. */
+  recent: Partial<RecentArrivals> = {};
   missedEvaluations = 0;
   rejectsCheckpoints = false;
   readonly #timers = new Set<{ atMs: number; action: () => void }>();
@@ -71,25 +80,26 @@ export class RulesCluster {
     const inc = (_: object, count: number) => {
       this.missedEvaluations += count;
     };
-    const documents = { list: async () => [] };
+    const documents = memoryDocuments(this.documents);
     const host = {
-      host: { membership, controlPlane: { rules: this.#store, documents } },
-      config: { ...rulesConfig.parse({}), externalUrl: 'http://console' },
+      host: { membership, access: { teams: () => teams }, controlPlane: { rules: this.#store, documents } },
+      config: { ...rulesConfig.parse(this.settings), externalUrl: 'http://console' },
       logger,
       metrics: { missed: { inc }, evaluated: ignore },
       clock: this.#clock,
       receivers: [{ kind: 'webhook', id: 'hook', host: 'hook', send }],
       onSent: ignore,
-      readArrivals: async () => ({ cursor: '', uptimeMs: 1e9, keptMs: 1e9, arrivals: [] }),
+      readArrivals: async () => ({ cursor: '', uptimeMs: 1e9, keptMs: 1e9, arrivals: [], ...this.recent }),
     } as unknown as RulesHost;
-    const storage: RuleStorage = {
+    const storage: StorageFactory = ({ owner }) => ({
       query: async ({ expr, timeMs }) => {
-        this.queries.push({ runner: serviceId, expr, timeMs });
+        this.queries.push({ runner: serviceId, owner, expr, timeMs });
+        if (this.unavailable.has(expr)) throw new UnavailableError('no querier');
         return [{ labels: [], value: 1 }];
       },
       async write() {},
-    };
-    const load = async () => (tenant: string) => new TenantRules(tenant, host, () => storage);
+    });
+    const load = async () => (tenant: string) => new TenantRules(tenant, host, storage);
     const { signal } = new AbortController();
     return new RuleSupervisor(host, signal, load);
   }
