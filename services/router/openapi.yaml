@@ -1302,7 +1302,8 @@ paths:
               properties:
                 { matchers: { $ref: '#/components/schemas/Matchers' },
                   duration: { type: string, description: Either this or `endsAt` is required. },
-                  startsAt: { type: string, description: RFC 3339. }, endsAt: { type: string }, comment: { type: string } }
+                  startsAt: { type: string, description: RFC 3339. }, endsAt: { type: string }, comment: { type: string },
+                  createdBy: { type: string } }
             example: { matchers: [{ name: job, value: shop }], duration: 2h }
       responses: { '200': { $ref: '#/components/responses/SilenceId' }, default: { $ref: '#/components/responses/Error' } }
   /api/silences/{id}:
@@ -1311,6 +1312,55 @@ paths:
     delete:
       tags: [rules]
       summary: End a silence
+      x-access: editor
+      responses: { '200': { $ref: '#/components/responses/SilenceId' }, default: { $ref: '#/components/responses/Error' } }
+  /api/v2/silences:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [rules]
+      summary: List silences, as Alertmanager does
+      x-access: reader
+      parameters:
+        - { name: filter, in: query, description: A matcher that the silence has. May be repeated., schema: { type: string }, example: job="db" }
+      responses:
+        '200':
+          description: OK
+          content: { application/json: { schema: { type: array, items: { $ref: '#/components/schemas/Silence' } } } }
+        default: { $ref: '#/components/responses/Error' }
+    post:
+      tags: [rules]
+      summary: Create a silence, or change the one with the given id
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/Silence' }
+            example: { matchers: [{ name: job, value: db }], duration: 2h, createdBy: ada }
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [silenceID]
+                properties: { silenceID: { type: string }, warnings: { type: array, items: { type: string } } }
+        default: { $ref: '#/components/responses/Error' }
+  /api/v2/silence/{id}:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: string }, example: a1 } ]
+    get:
+      tags: [rules]
+      summary: Read a silence, as from Alertmanager
+      x-access: reader
+      responses:
+        '200': { description: OK, content: { application/json: { schema: { $ref: '#/components/schemas/Silence' } } } }
+        default: { $ref: '#/components/responses/Error' }
+    delete:
+      tags: [rules]
+      summary: End a silence, as in Alertmanager
       x-access: editor
       responses: { '200': { $ref: '#/components/responses/SilenceId' }, default: { $ref: '#/components/responses/Error' } }
   /api/receivers:
@@ -2012,6 +2062,91 @@ paths:
             application/json:
               schema: { type: object, required: [tenants], properties: { tenants: { type: array, items: { type: string } } } }
         default: { $ref: '#/components/responses/Error' }
+  /api/drop-rules:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [operations]
+      summary: List the active and recent drop rules, newest first
+      x-access: reader
+      parameters: [{ name: counts, in: query, description: Adds droppedRows, schema: { type: boolean }, example: true }]
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rules, warnings]
+                properties:
+                  rules: { type: array, items: { $ref: '#/components/schemas/DropRule' } }
+                  warnings: { type: array, items: { type: string } }
+        default: { $ref: '#/components/responses/Error' }
+    post:
+      tags: [operations]
+      summary: Add a drop rule. It replaces an active one with the same signal and selector
+      x-access: operator
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [signal, selector]
+              properties:
+                signal: { type: string, enum: [logs, traces, metrics] }
+                selector: { type: string, maxLength: 1000 }
+                percent: { type: number, exclusiveMinimum: 0, maximum: 100, default: 100 }
+                duration: { type: string, default: 1h }
+                comment: { type: string, maxLength: 200 }
+                force: { type: boolean, description: Accepts a selector that has only wildcards and negations }
+            example: { signal: logs, selector: '{namespace="load-test"}', duration: 1h }
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DropRule' }
+        default: { $ref: '#/components/responses/Error' }
+  /api/drop-rules/{id}:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: string }, example: a1 } ]
+    delete:
+      tags: [operations]
+      summary: End a drop rule
+      x-access: operator
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/DropRule' }
+        default: { $ref: '#/components/responses/Error' }
+  /api/drop-preview:
+    parameters:
+      - { $ref: '#/components/parameters/tenant' }
+      - { name: signal, in: query, required: true, schema: { type: string, enum: [logs, traces, metrics] }, example: logs }
+      - { name: selector, in: query, required: true, schema: { type: string }, example: '{namespace="load-test"}' }
+      - { name: percent, in: query, schema: { type: number, default: 100 } }
+    get:
+      tags: [operations]
+      summary: Count the rows of the last five minutes that a drop rule would match
+      x-access: operator
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [summary, unit, total, matched, sources, isBroad, warnings]
+                properties:
+                  summary: { type: string }
+                  unit: { type: string, enum: [lines, spans, series] }
+                  total: { type: number }
+                  matched: { type: number }
+                  sources: { type: array, items: { type: object, properties: { name: { type: string }, value: { type: number } } } }
+                  isBroad: { type: boolean, description: Whether the rule needs force }
+                  warnings: { type: array, items: { type: string } }
+        default: { $ref: '#/components/responses/Error' }
   /api/queries:
     get:
       tags: [operations]
@@ -2047,6 +2182,39 @@ paths:
           description: OK
           content:
             application/json: { schema: { type: object, required: [cancelled], properties: { cancelled: { type: string } } } }
+        default: { $ref: '#/components/responses/Error' }
+  /api/usage/sources:
+    parameters: [ { $ref: '#/components/parameters/tenant' } ]
+    get:
+      tags: [operations]
+      summary: List the sources that flood, or whose rows a limit rejects
+      x-access: reader
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [sources]
+                properties:
+                  sources:
+                    type: array
+                    items:
+                      type: object
+                      required: [tenant, signal, namespace, name, usual, growth, rejected, description]
+                      properties:
+                        tenant: { type: string }
+                        signal: { type: string, enum: [logs, traces, metrics] }
+                        namespace: { type: string }
+                        name: { type: string, description: The service or the metric. Empty for a whole namespace. }
+                        label: { type: string, description: The label with the most values. }
+                        usual: { type: number, description: 'Series, or else bytes a second.' }
+                        growth: { type: number, description: In the same unit. 0 unless the source floods. }
+                        limit: { type: string }
+                        rejected: { type: number, description: 'Rows, or for bytesPerSecond requests.' }
+                        selector: { type: string, description: For a drop rule. }
+                        description: { type: string }
         default: { $ref: '#/components/responses/Error' }
   /api/usage:
     parameters:
@@ -2404,7 +2572,7 @@ components:
             required: [name]
             properties:
               { name: { type: string }, url: { type: string }, kind: { type: string, enum: [webhook, slack] },
-                matchers: { $ref: '#/components/schemas/Matchers' } }
+                matchers: { $ref: '#/components/schemas/Matchers' }, alertsPerMessage: { type: integer, minimum: 1, maximum: 1000 } }
           example: { name: on-call, url: 'https://example.org/hook', matchers: [{ name: severity, value: page }] }
     Form:
       description: Parameters of the URL may be sent here instead, up to 1 MiB.
@@ -2748,6 +2916,7 @@ components:
                               { name: { type: string }, query: { type: string },
                                 type: { type: string, enum: [alerting, recording] }, health: { type: string },
                                 lastError: { type: string },
+                                waitingFor: { type: string },
                                 alerts: { type: array, items: { $ref: '#/components/schemas/Alert' } } }
                   groupNextToken: { type: string }
               warnings: { type: array, items: { type: string } }
@@ -2851,6 +3020,14 @@ components:
     Folder: { description: OK, content: { application/json: { schema: { $ref: '#/components/schemas/Folder' } } } }
   schemas:
     Labels: { type: object, additionalProperties: { type: string } }
+    DropRule:
+      type: object
+      required: [id, signal, percent, startsAtMs, endsAtMs, isActive]
+      properties:
+        { id: { type: string }, signal: { type: string }, selector: { type: string }, percent: { type: number },
+          startsAtMs: { type: integer }, endsAtMs: { type: integer }, isActive: { type: boolean }, createdBy: { type: string },
+          endedBy: { type: string }, comment: { type: string }, droppedRows: { type: integer },
+          warnings: { type: array, items: { type: string } } }
     Series:
       type: object
       required: [metric]
@@ -2921,7 +3098,15 @@ components:
       required: [id, name, kind, matchers]
       properties:
         { id: { type: string }, name: { type: string }, kind: { type: string, enum: [webhook, slack] },
-          matchers: { $ref: '#/components/schemas/Matchers' }, owner: { type: string } }
+          matchers: { $ref: '#/components/schemas/Matchers' }, alertsPerMessage: { type: integer }, owner: { type: string } }
+    Silence:
+      type: object
+      required: [matchers]
+      properties:
+        { id: { type: string }, matchers: { $ref: '#/components/schemas/Matchers' }, startsAt: { type: string },
+          endsAt: { type: string }, duration: { type: string, writeOnly: true, description: Replaces `endsAt`. },
+          createdBy: { type: string }, comment: { type: string }, updatedAt: { type: string, readOnly: true },
+          status: { type: object, readOnly: true, properties: { state: { type: string, enum: [active, pending, expired] } } } }
     Matchers:
       type: array
       items:

@@ -4,7 +4,8 @@ import { parseMetricsQuery } from '@signaldb/traceql';
 import { isOfService } from './web/analysis/alerts.ts';
 import { conditionOf, typedCondition } from './web/analysis/conditions.ts';
 import { durationsBetween, loadDifferences, rankDifferences } from './web/analysis/differences.ts';
-import { typeInSpans, typesIn, variantsOf } from './web/analysis/exceptions.ts';
+import { typesIn } from './web/analysis/exceptions/signals.ts';
+import { typeInSpans } from './web/analysis/exceptions.ts';
 import { samplePeriod } from './web/analysis/samples.ts';
 import { callsStartMs, type RequestFigures } from './web/analysis/services.ts';
 import type { Source } from './web/analysis/source.ts';
@@ -114,15 +115,6 @@ it('finds no difference without other spans', () =>
   expect(rankDifferences(compared('name', { selection: { a: 5, total: 5 }, baseline: {} }), []).differences).toEqual(
     [],
   ));
-
-it('groups messages that differ in numbers, ids and quoted values', () => {
-  const messages = ['disk is full', 'order a1f-77 of "ann" is late\nat x', 'order 9 of "bo" is late\nat y'];
-  const variants = variantsOf(messages.map((message) => ({ message, timeMs: 0, stack: '', traceId: '', spanId: '' })));
-  expect(variants.map(({ example, count }) => [example.message, count])).toEqual([
-    [messages[1], 2],
-    [messages[0], 1],
-  ]);
-});
 
 it.each([
   ['KeyError', ['KeyError']],

@@ -13,7 +13,7 @@ import {
   searchReading,
   stricterSearches,
 } from './web/model/log-search.ts';
-import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
+import { hasPattern, idsOf, jsonFields, messageKey, withOutcome } from './web/model/log-text.ts';
 
 const [trace, span] = ['4bf92f3577b34da6a3ce929d0e0e4736', '00f067aa0ba902b7'];
 const lines: Record<string, readonly [line: string, labels?: Record<string, string>]> = {
@@ -164,6 +164,42 @@ it.each([
   ['name:>ann', 'name>ann needs a number'],
   ['a '.repeat(257), 'may have 256 terms'],
 ])('rejects search %#', (search, problem) => expect(() => found(search)).toThrow(problem));
+
+it.each([
+  ['node', 'text label field'],
+  ['body:node', 'text field'],
+  ['-body:node', 'label sdk'],
+  ['body:"a node"', 'text'],
+  ['"body":node', 'field'],
+  ['process.runtime.name:nodejs', 'sdk'],
+])('%s finds the word in: %s', (search, expected) => {
+  const sdk = { process_runtime_name: 'nodejs', telemetry_sdk_language: 'nodejs', process_command_args: '["node"]' };
+  const among = {
+    text: ['a Node left'],
+    label: ['ok', { host: 'node-1' }],
+    field: ['ok', { body: 'node' }],
+    sdk: ['ok', sdk],
+  } as const;
+  expect(found(search, among)).toBe(expected);
+});
+
+it.each([
+  ['NOT NULL constraint failed', ['"NOT NULL constraint failed"']],
+  ['service:web exit code -1 level:error', ['service:web "exit code -1" level:error']],
+  ['req:*', ['(req_method:* OR req_url:*)']],
+  ['msg:*node*', ['body:*node*']],
+  ['plain words', []],
+  ['"NOT NULL"', []],
+])('offers other searches for %s', (search, expected) => {
+  expect(looserSearches(search, ['request', 'req_method', 'req_url'])).toEqual(expected);
+});
+
+it.each([
+  ['request failed', { exception_type: 'KeyError', exception_message: "'CHF'" }, "request failed · KeyError: 'CHF'"],
+  ['disk is full', { err_type: 'Error', err_message: 'disk is full' }, 'disk is full · Error'],
+  ['', { event_name: 'gen_ai.choice' }, 'gen_ai.choice'],
+  ['ok', {}, 'ok'],
+])('shows %j with %j', (message, labels, expected) => expect(withOutcome(message, labels)).toBe(expected));
 
 it('keeps a search as it was typed, and offers looser ones', () => {
   expect(logQuery('{a="b"}', 'a:b "c d"', [])).toBe('{a="b"}\n| search `a:b "c d"`');

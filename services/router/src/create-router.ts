@@ -19,6 +19,7 @@ import type { RouterConfig } from './config.ts';
 import { addConsoleApi } from './console/http-api.ts';
 import { addConsolePages } from './console/pages.ts';
 import { addDashboardsApi } from './dashboards/http-api.ts';
+import { addDropRulesApi } from './drop-rules/http-api.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
 import { isQueryUrl, parameterBytesMax } from './http/forms.ts';
@@ -98,6 +99,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addTempoApi(api, { config, source, access, version: programVersion, notReady, metricsText: () => metrics.text() });
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
+  await addDropRulesApi(api, { config, source, controlPlane, cluster });
   await addDashboardsApi(api, {
     access,
     store: controlPlane.dashboards,

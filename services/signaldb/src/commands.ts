@@ -9,6 +9,7 @@ import { signaldbConfig } from './config.ts';
 import { dashboard } from './dashboard-command.ts';
 import { checkDashboards } from './dashboards-check-command.ts';
 import { deleteTenant } from './delete-tenant-command.ts';
+import { dropCommands } from './drop-commands.ts';
 import { erase } from './erase-command.ts';
 import { importCommands } from './import/commands.ts';
 import { maintain } from './maintain-command.ts';
@@ -44,6 +45,7 @@ export const commands = [
   check,
   sql,
   usage,
+  ...dropCommands,
   ...queryCommands,
   authCheck,
   ...hashCommands,

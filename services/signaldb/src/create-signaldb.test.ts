@@ -8,9 +8,8 @@ import { ClusterKey, connectControlPlane } from '@signaldb/cluster';
 import { Status } from '@signaldb/grpc';
 import { readOwnClusterKey } from '@signaldb/operations';
 import { serviceInfo } from '@signaldb/protocol';
-import { createLogger, createMetrics, createReadiness, loadConfig } from '@signaldb/runtime';
-import { signaldbConfig } from './config.ts';
-import { createSignaldb, type Signaldb } from './create-signaldb.ts';
+import type { Signaldb } from './create-signaldb.ts';
+import { startSignaldb } from './testing/start-signaldb.ts';
 
 let dir: string;
 let signaldb: Signaldb | undefined;
@@ -22,29 +21,8 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-const ports = [
-  'acceptor-otlp-grpc',
-  'acceptor-otlp-http',
-  'acceptor-flight',
-  'writer-flight',
-  'querier-flight',
-  'router-http',
-  'router-flight',
-  'flowctl-grpc',
-  'flowctl-http',
-].map((name) => `--${name}-port=0`);
-
 async function start(...flags: string[]): Promise<string> {
-  const config = loadConfig(signaldbConfig, { env: {}, argv: [`--data-dir=${dir}`, ...ports, ...flags] });
-  const logger = createLogger({ level: 'silent' });
-  const fail = (error: unknown) => expect(error).toBeUndefined();
-  signaldb = await createSignaldb({
-    config,
-    logger,
-    metrics: createMetrics(),
-    readiness: createReadiness(),
-    fail,
-  });
+  signaldb = await startSignaldb([`--data-dir=${dir}`, ...flags]);
   return `grpc://127.0.0.1:${signaldb.flowctl.grpcPort}`;
 }
 

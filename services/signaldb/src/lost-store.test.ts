@@ -5,12 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { connectFlight } from '@signaldb/flight';
 import { callAction, createTable } from '@signaldb/protocol';
-import { createLogger, createMetrics, createReadiness, loadConfig } from '@signaldb/runtime';
-import { signaldbConfig } from './config.ts';
-import { createSignaldb, type Signaldb } from './create-signaldb.ts';
-
-const ports = ['acceptor-otlp-grpc', 'acceptor-otlp-http', 'acceptor-flight', 'router-http', 'router-flight'];
-const flags = [...ports, 'flowctl-grpc', 'flowctl-http'].map((name) => `--${name}-port=0`);
+import type { Signaldb } from './create-signaldb.ts';
+import { startSignaldb } from './testing/start-signaldb.ts';
 
 /** Sends a span and waits until it is only in the store. Without one, an empty answer would be correct. */
 async function storeSpan({ acceptor, flowctl }: Signaldb): Promise<void> {
@@ -29,16 +25,7 @@ async function storeSpan({ acceptor, flowctl }: Signaldb): Promise<void> {
 
 it('no public endpoint says where the directory of the object store was', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-store-'));
-  const signaldb = await createSignaldb({
-    config: loadConfig(signaldbConfig, {
-      env: {},
-      argv: [`--data-dir=${dir}`, '--writer-commit-interval-ms=100', ...flags],
-    }),
-    logger: createLogger({ level: 'silent' }),
-    metrics: createMetrics(),
-    readiness: createReadiness(),
-    fail: (error) => expect(error).toBeUndefined(),
-  });
+  const signaldb = await startSignaldb([`--data-dir=${dir}`, '--writer-commit-interval-ms=100']);
   const { router, flowctl, acceptor } = signaldb;
   const clients = [router.flightPort, acceptor.flightPort].map((port) => connectFlight(`grpc://127.0.0.1:${port}`));
   try {

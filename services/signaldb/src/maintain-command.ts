@@ -82,7 +82,10 @@ const actions: Readonly<Record<MaintenanceStep, readonly [would: string, did: st
 function conditionLines({ tenant, table, byCondition }: StepResult, isDryRun: boolean): string[] {
   const { rows = 0, files = 0, problems = [] } = byCondition ?? {};
   const removal = `${isDryRun ? 'would remove' : 'removed'} ${rows} rows by their conditions, from ${files} data files`;
-  const lines = [...(rows > 0 ? [removal] : []), ...problems.map((problem) => `rows are kept, because ${problem}`)];
+  const lines = [
+    ...(rows > 0 ? [removal] : []),
+    ...problems.map((problem) => `some rows may be kept, because ${problem}`),
+  ];
   return lines.map((line) => `${tenant}.${table}: ${line}`);
 }
 

@@ -9,6 +9,7 @@ import './styles/dashboard-list.css';
 import './styles/objectives.css';
 import './styles/phone.css';
 import './styles/logs.css';
+import './styles/code.css';
 import { App } from './shell/app.tsx';
 
 document.body.replaceChildren();

@@ -31,7 +31,10 @@ export interface ConsoleApiOptions extends AdminOptions {
 const signedOutCodes: readonly number[] = [Status.UNAUTHENTICATED, Status.PERMISSION_DENIED];
 
 export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions): void {
-  addOidcApi(app, options.access);
+  const { access, cluster, controlPlane } = options;
+  addOidcApi(app, access, () =>
+    cluster.membership.services('router').length > 1 ? controlPlane.documents : undefined,
+  );
   void app.register(async (api) => {
     // Signing in has no body, whatever type a client gives it.
     api.removeAllContentTypeParsers();

@@ -9,6 +9,7 @@ import {
   sourceOfRequest,
 } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
+import type { DocumentStore } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 interface Route {
@@ -18,7 +19,8 @@ interface Route {
 
 const invalid = (problem: string) => new GrpcError(Status.INVALID_ARGUMENT, problem);
 
-export function addOidcApi(app: FastifyInstance, access: Access): void {
+/** @param shared returns the control plane's documents if there are other routers */
+export function addOidcApi(app: FastifyInstance, access: Access, shared: () => DocumentStore | undefined): void {
   app.post<Route>('/api/session/oidc/:step', { bodyLimit: 64 << 10 }, async ({ params, body }, reply) => {
     reply.header('cache-control', 'no-store');
     const signIn = access.signIn();
@@ -39,9 +41,9 @@ export function addOidcApi(app: FastifyInstance, access: Access): void {
       case 'finish':
         return sessionJson(await recorded(access, reply.request, signIn.finish(field('flow'), field('query'))));
       case 'refresh':
-        return sessionJson(await signIn.refresh(field('refresh')));
+        return sessionJson(await signIn.refresh(field('refresh'), shared()));
       case 'end':
-        await signIn.end(field('refresh'));
+        await signIn.end(field('refresh'), shared());
         return {};
       default:
         return reply.callNotFound();

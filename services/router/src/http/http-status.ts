@@ -26,6 +26,7 @@ const statusesByPath: Readonly<Record<string, Readonly<Record<number, number>>>>
   },
   '/api/receivers': { [Status.NOT_FOUND]: 404 },
   '/api/silences': { [Status.NOT_FOUND]: 404 },
+  '/api/v2/silence': { [Status.NOT_FOUND]: 404 },
   '/api/pipeline': { [Status.NOT_FOUND]: 404, [Status.FAILED_PRECONDITION]: 409, [Status.ABORTED]: 409 },
 };
 

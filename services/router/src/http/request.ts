@@ -1,8 +1,19 @@
 // What the routes of all HTTP APIs need to know about a request.
 
-import { type Access, type Account, admitRequest, forPurpose, tenantHeader, tenantOf } from '@signaldb/access';
+import {
+  type Access,
+  type Account,
+  admitRequest,
+  bindingsAsTeam,
+  findTeam,
+  forPurpose,
+  identityOf,
+  tenantHeader,
+  tenantOf,
+} from '@signaldb/access';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../query-call.ts';
+import { paramsOf } from './forms.ts';
 import { admitInnerRequest } from './inner-requests.ts';
 import { one, type QueryString } from './params.ts';
 import { accessOf, checkRole } from './route-access.ts';
@@ -33,6 +44,7 @@ const openAddresses: readonly (string | undefined)[] = [
  * credentials.
  */
 export function admitAccounts(app: FastifyInstance, access: Access): void {
+  app.decorate('access', access);
   app.addHook('onRequest', async (request, reply) => {
     if (openAddresses.includes(request.routeOptions.url)) return;
     const { role, rows } = accessOf(request);
@@ -66,8 +78,18 @@ export function clientGone(reply: FastifyReply): AbortSignal {
 /** The requests whose failed query has its audit record. */
 export const recordedFailures = new WeakSet<FastifyRequest>();
 
+/** With the parameter `as_team`, a query reads what the rules of that team read. */
+function readerOf(request: FastifyRequest): Account {
+  const account = accountOf(request);
+  const owner = paramsOf(request).as_team?.[0];
+  if (!owner) return account;
+  const tenant = singleTenant(request);
+  const team = findTeam(request.server.getDecorator<Access>('access').teams(), tenant, owner);
+  return { ...account, identity: identityOf(account), bindings: bindingsAsTeam(account, tenant, team) };
+}
+
 export const callerOf = (reply: FastifyReply): Caller => ({
-  account: accountOf(reply.request),
+  account: readerOf(reply.request),
   signal: clientGone(reply),
   onFailure: () => recordedFailures.add(reply.request),
   header: (name) => one(reply.request.headers, name),

@@ -34,5 +34,5 @@ export function accessOf({ routeOptions, method, is404 }: FastifyRequest): Route
 export function checkRole(account: Account, role: RouteRole, header: string | undefined): void {
   if (role === 'editor') checkEdit(account, header);
   else if (role === 'writer') checkWrite(account);
-  else if (role === 'operator') checkOperator(account, 'see the whole cluster');
+  else if (role === 'operator') checkOperator(account, 'see the whole cluster, or act as its operator');
 }

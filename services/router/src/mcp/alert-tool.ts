@@ -5,11 +5,12 @@ import {
   aroundStart,
   faultPeriod,
   findAlert,
+  loadAlertChanges,
+  loadAlertDifferences,
   loadAlertEvents,
   loadAlertLines,
   loadAlertTraces,
   loadAlertValues,
-  loadChangedServices,
   loadFirings,
   ownFiring,
   periodOfAlert,
@@ -38,7 +39,7 @@ function valuesOf({ values, operator, thresholds, series }: AlertValues) {
 /** A part that fails is named in `notes`, and the others are still returned. */
 export const alertTool = defineTool(
   'alert',
-  'Start here if an alert has fired, also if it has resolved. Returns its state, its values with the threshold, its log lines and traces, its other firings, and around its start: deployments, new versions, Kubernetes events, new log messages and the services that changed.',
+  'Start here if an alert has fired, also if it has resolved. Returns its state, its values with the threshold, its log lines and traces, what sets its bad requests apart, its other firings, and around its start: deployments, new versions, Kubernetes events, new log messages and the services that changed.',
   {
     name: z.string().min(1).describe('The name of the alert'),
     labels: z
@@ -70,8 +71,9 @@ export const alertTool = defineTool(
     const [lines, traces, changed] = await Promise.all([
       part('Log lines', loadAlertLines(fault, alert)),
       part('Traces', loadAlertTraces(fault, alert)),
-      part('Changes', loadChangedServices(around, { reachesBack: false })),
+      part('Changes', loadAlertChanges(around, alert)),
     ]);
+    const compared = await part('Differences', loadAlertDifferences(fault, alert, traces ?? null));
     const suspect = changed?.services[0]?.service ?? lines?.lines[0]?.labels.service_name;
     const happened = await loadAlertEvents(around, alert, fault.fromMs, suspect);
     const others = firings.filter((firing) => firing !== ended);
@@ -107,6 +109,10 @@ export const alertTool = defineTool(
       })),
       traceql: traces?.query,
       traces: traces?.traces.map(({ timeMs, ...trace }) => ({ time: timeOf(timeMs), ...trace })),
+      differences: compared?.differences.map(({ filter, selectedShare, otherShare }) => ({
+        ...{ filter: cut(filter, 300), selection: compared.condition },
+        ...{ selectedShare: rounded(selectedShare), otherShare: rounded(otherShare) },
+      })),
       otherFirings: others
         .slice(0, firingsMax)
         .map(({ fromMs, toMs }) => ({ since: timeOf(fromMs), until: timeOf(toMs) })),

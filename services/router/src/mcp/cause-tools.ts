@@ -7,6 +7,8 @@ import {
   exceptionSpans,
   failedSpans,
   filteredSource,
+  firstVersionOf,
+  groupKey,
   hasAllWords,
   loadAlerts,
   loadChangedServices,
@@ -15,6 +17,7 @@ import {
   loadExceptions,
   loadFilterValues,
   loadNeighbours,
+  loadRequestDifferences,
   loadRequestDurations,
   loadRequests,
   loadVersions,
@@ -31,9 +34,9 @@ import { z } from 'zod';
 import { cut, rounded, seriesResult, timeOf } from './results.ts';
 import { defineTool, limitInput, rangeInputs } from './tool.ts';
 
-const serviceInput = z.string().describe('The exact value of service.name');
+export const serviceInput = z.string().describe('The exact value of service.name');
 
-const filterInputs = {
+export const filterInputs = {
   environment: z.string().optional().describe('Only this deployment.environment.name'),
   namespace: z.string().optional().describe('Only this service.namespace or k8s.namespace.name'),
 };
@@ -150,22 +153,34 @@ const service = defineTool(
 );
 
 /** Undefined if the whole range was read. */
-const periodsOf = (sample: readonly { fromMs: number; toMs: number }[]) =>
+export const periodsOf = (sample: readonly { fromMs: number; toMs: number }[]) =>
   sample.length === 0 ? undefined : sample.map(({ fromMs, toMs }) => ({ from: timeOf(fromMs), to: timeOf(toMs) }));
+
+const comparedMax = 3;
 
 const exceptions = defineTool(
   'exceptions',
-  'Exceptions of spans, and log lines of level error or above, grouped by service and type. The most frequent come first, each with an example and a query for more.',
+  'Exceptions of spans, and log lines of level error or above, grouped by service, type and the innermost frame of the application. The most frequent come first, each with its number of requests, an example and a query for more. With "service", the first three say what sets their requests apart.',
   { service: serviceInput.optional(), limit: limitInput(10, 25), ...filterInputs, ...rangeInputs },
   async (call, { service, limit, environment, namespace }) => {
     const filter = { environment, namespace };
     const source = filteredSource(call, filter);
-    const { groups, message, sample } = await loadExceptions(source, service, false);
-    const listed = groups.slice(0, limit).map(async (group) => {
+    const { groups, message, spanSample, lineSample } = await loadExceptions(source, service, false);
+    const listed = groups.slice(0, limit).map(async (group, i) => {
       const example = await loadExample(source, group);
+      const apart = service !== undefined && i < comparedMax ? await loadRequestDifferences(source, group) : undefined;
+      const { frame } = group;
       return {
         ...{ service: group.service, type: group.type || undefined, spans: group.spans, logLines: group.lines },
+        ...{ requests: group.count, isEstimate: group.isEstimate || undefined, cause: group.cause || undefined },
+        frame: frame && { function: frame.name, file: frame.file, line: frame.line },
         ...{ firstSeen: timeOf(group.firstMs), lastSeen: timeOf(group.lastMs) },
+        firstVersion: firstVersionOf(group) || undefined,
+        setApartBy: apart?.differences.slice(0, 3).map(({ filter, selectedShare, otherShare }) => ({
+          ...{ filter, share: rounded(selectedShare), otherShare: rounded(otherShare) },
+        })),
+        comparedIn: apart && periodsOf(apart.sample),
+        link: call.link('exceptions', { service: group.service, group: groupKey(group), ...filter }),
         example: example && {
           message: cut(example.message, 500),
           stack: cut(example.stack, 700) || undefined,
@@ -178,7 +193,8 @@ const exceptions = defineTool(
     });
     return {
       ...{ link: call.link('exceptions', { service, ...filter }), note: message },
-      logLinesSampledIn: periodsOf(sample),
+      spansSampledIn: periodsOf(spanSample),
+      logLinesSampledIn: periodsOf(lineSample),
       exceptions: await Promise.all(listed),
       omitted: { exceptions: groups.length - limit },
     };
@@ -202,10 +218,16 @@ const differences = defineTool(
   async (call, { spans, selection }) => {
     const own = selection === 'failed' ? failedSpans : selection.replace(/^\s*\{(.*)\}\s*$/s, '$1').trim();
     const condition = selection === 'slow' ? await slowSpans(call, spans) : own;
-    const { selected, others, differences, message, sample } = await loadDifferences(call, spans, { condition }, false);
+    const { selected, others, differences, message, sample, operations } = await loadDifferences(
+      call,
+      spans,
+      { condition },
+      false,
+    );
     return {
       ...{ link: call.link('traces', { q: spans, show: 'differences', select: condition }), note: message },
       ...{ selection: condition, selectedSpans: selected, otherSpans: others },
+      ...(operations.length > 0 && { comparedWithin: operations }),
       ...(sample && { sampledSpans: sample, sampledIn: periodsOf([call]) }),
       differences: differences.slice(0, 30).map(({ filter, selectedShare, otherShare, isBound }) => ({
         ...{ filter, selectedShare: rounded(selectedShare) },

@@ -60,6 +60,16 @@ it('lists only read-only tools', async () => {
   for (const tool of tools) expect(tool.annotations.readOnlyHint).toBe(true);
 });
 
+it('returns the metrics of a service, those of its runtime first', async () => {
+  responses['/prometheus/api/v1/label/__name__/values'] = { data: ['orders_total', 'process_thread_count'] };
+  responses['/prometheus/api/v1/metadata'] = { data: { process_thread_count: [{ type: 'gauge' }] } };
+  responses['/prometheus/api/v1/query_range'] = { data: { result: [{ metric: {}, values: [[endSeconds, '7']] }] } };
+  expect(await call('metrics', { service: 'cart', limit: 1, ...range })).toMatchObject({
+    metrics: [{ query: 'process_thread_count{job=~"(.+/)?cart"}', series: [{ values: [7] }] }],
+    otherNames: ['orders_total'],
+  });
+});
+
 it('runs PromQL in the caller’s tenant without its permission to write, and links to the console behind a proxy', async () => {
   const series = (job: string, value: string) => ({ metric: { job }, values: [[endSeconds, value]] });
   responses['/prometheus/api/v1/query_range'] = { data: { result: [series('low', '0.123456'), series('high', '7')] } };

@@ -14,19 +14,22 @@ import { parseDurationMs } from '@signaldb/query-kit/time';
 import {
   type AlertMatcher,
   type ConfinedSilence,
+  compileMatchers,
   confineSilence,
   ownerLabel,
   ownerOfSilence,
   requiredLabels,
+  type SavedSilence,
 } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { jsonInBody } from '../http/json-body.ts';
 import { reject } from '../http/params.ts';
 import { noteChange } from '../http/record-requests.ts';
-import { accountOf, clientGone, singleTenant } from '../http/request.ts';
+import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 import { checkedOwner, requestedOwner, teamNamed } from './change-groups.ts';
-import { jsonInBody, matcherJson } from './json-body.ts';
+import { matcherJson } from './matcher-json.ts';
 import { alertTestOf, hiddenError, ownerTestOf } from './permitted-alerts.ts';
 
 const runnerMsMax = 45_000;
@@ -40,7 +43,17 @@ const newSilence = z.strictObject({
   endsAt: time.optional(),
   duration: z.string().optional(),
   comment: z.string().default(''),
+  createdBy: z.string().max(500).optional(),
 });
+/** Alertmanager's clients send back what they have read, with further fields. */
+const postableSilence = z.object({ ...newSilence.shape, id: z.string().nullish() });
+const usage = { noun: 'silence', example: '{"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}' };
+
+interface ListedSilence extends Omit<SavedSilence, 'version'> {
+  readonly id: string;
+  readonly ids: readonly string[];
+  readonly state: string;
+}
 
 const joined = (parts: readonly ListPart[]) => ({
   items: parts.flatMap(({ items }) => items),
@@ -99,12 +112,22 @@ const matchersText = (matchers: readonly AlertMatcher[]): string =>
     })
     .join(', ');
 
-export async function create(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
-  const example = '{"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}';
-  const { matchers, startsAt, endsAt, duration, comment } = jsonInBody(request, newSilence, {
-    noun: 'silence',
-    example,
-  });
+/** Anybody can claim a name, so the account's is added, unless authentication is off. */
+function authorOf(request: FastifyRequest, claimed: string | undefined): string {
+  const { name, internal } = accountOf(request);
+  if (!claimed || claimed === name) return name;
+  return internal || claimed.endsWith(` (${name})`) ? claimed : `${claimed} (${name})`;
+}
+
+/** Creates a silence, or changes the one with the given id. */
+async function save(given: z.output<typeof postableSilence>, reply: FastifyReply, options: RulesApiOptions) {
+  const { request } = reply;
+  const { id, matchers, startsAt, endsAt, duration, comment } = given;
+  // As in Alertmanager, a negative matcher counts as intended.
+  if (matchers.every(({ isEqual }) => isEqual) && compileMatchers(matchers)({}))
+    reject(
+      `at least one matcher must not match the empty string: ${matchersText(matchers)} would mute every alert without these labels. To mute all alerts, use alertname=~".+"`,
+    );
   const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
   for (const [name, same] of Map.groupBy(equalities, ({ name }) => name))
     if (same.some(({ value }) => value !== same[0]!.value))
@@ -118,9 +141,14 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
   if (!(lengthMs > 0 && lengthMs <= durationMsMax))
     reject('a silence must end in the future, after its start, and within 10 years');
   const { isNarrowed, ...own } = confined(request, options, matchers);
-  const silence = { ...own, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy: accountOf(request).name };
-  noteChange(request, { matchers: matchersText(own.matchers), ends_at: new Date(silence.endsAtMs).toISOString() });
-  const { items, warnings } = await askRunner({ kind: 'create', ...scopeOf(request), ...silence }, reply, options);
+  if (id) await checkEditable(id, reply, options);
+  const createdBy = authorOf(request, given.createdBy);
+  const silence = { ...scopeOf(request), ...own, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy };
+  const details = { matchers: matchersText(own.matchers), ends_at: new Date(silence.endsAtMs).toISOString() };
+  noteChange(request, details);
+  const asked: SilenceRequest = id ? { kind: 'update', id, ...silence } : { kind: 'create', ...silence };
+  const { items, warnings } = await askRunner(asked, reply, options);
+  noteChange(request, { ...details, target: String(items[0]) });
   if (isNarrowed)
     warnings.push(
       "the silence mutes only alerts of your team's rules; for those of shared rules, match your namespace with =",
@@ -128,10 +156,14 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
   return { id: items[0], warnings };
 }
 
+export async function create(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  return save(jsonInBody(request, newSilence, usage), reply, options);
+}
+
 /** A restricted account sees its teams' silences, and those without an owner that name or mute its alerts. */
 export async function list(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { items, warnings } = await askRunner({ kind: 'list', ...scopeOf(request) }, reply, options);
-  const all = items as { ids: string[]; matchers: AlertMatcher[] }[];
+  const all = items as ListedSilence[];
   const [isPermitted, sees] = [alertTestOf(request), ownerTestOf(request)];
   // Silences need no Alertmanager, so `isConfigured` is always true.
   if (!isPermitted || !sees || all.length === 0) return { silences: all, isConfigured: true, warnings };
@@ -144,8 +176,8 @@ export async function list(request: FastifyRequest, reply: FastifyReply, options
   return { silences, isConfigured: true, warnings };
 }
 
-export async function end(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
-  const { id } = request.params as { id: string };
+async function checkEditable(id: string, reply: FastifyReply, options: RulesApiOptions): Promise<void> {
+  const { request } = reply;
   const mayEndAll = mayEditAll(accountOf(request), singleTenant(request));
   // For such an account, only the audit needs the list.
   const listed = await list(request, reply, options).catch((error) => (mayEndAll ? undefined : Promise.reject(error)));
@@ -155,8 +187,49 @@ export async function end(request: FastifyRequest, reply: FastifyReply, options:
     if (!silence) throw new GrpcError(Status.NOT_FOUND, 'the tenant has no such silence');
     checkedOwner(request, { owner: ownerOfSilence(silence.matchers) });
   }
+}
+
+export async function end(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const { id } = request.params as { id: string };
+  await checkEditable(id, reply, options);
   const { warnings } = await askRunner({ kind: 'end', ...scopeOf(request), id }, reply, options);
   return { id, warnings };
+}
+
+/** A silence in Alertmanager's API v2. The time of its last change isn't stored, but amtool needs one. */
+function gettable({ id, state, matchers, startsAt, endsAt, createdBy, comment }: ListedSilence) {
+  const updatedAt = new Date(Math.min(Date.parse(startsAt), Date.now())).toISOString();
+  return { id, status: { state }, updatedAt, matchers, startsAt, endsAt, createdBy, comment };
+}
+
+const unquoted = (text: string): string =>
+  /^"(.*)"$/s.exec(text)?.[1]?.replace(/\\([n"\\])/g, (_, char) => (char === 'n' ? '\n' : char)) ?? text;
+
+/** A `filter` selects the silences that have this very matcher. Returns it in the form of `matchersText`. */
+function filterText(filter: string): string {
+  const [, name = '', operator, value = ''] =
+    /^([^=!]+)(=~|!~|!=|=)(.*)$/s.exec(filter.replace(/^\{(.*)\}$/s, '$1')) ??
+    reject('a filter must be one matcher, such as job="shop"');
+  return `${unquoted(name.trim())}${operator}${JSON.stringify(unquoted(value.trim()))}`;
+}
+
+export async function listV2(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const filters = [queryOf(request).filter ?? []].flat().filter(Boolean).map(filterText);
+  return (await list(request, reply, options)).silences
+    .filter(({ matchers }) => filters.every((filter) => matchers.some((one) => matchersText([one]) === filter)))
+    .map(gettable);
+}
+
+export async function readV2(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const { id } = request.params as { id: string };
+  const silence = (await list(request, reply, options)).silences.find(({ ids }) => ids.includes(id));
+  if (!silence) throw new GrpcError(Status.NOT_FOUND, 'the tenant has no such silence');
+  return gettable({ ...silence, id });
+}
+
+export async function saveV2(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
+  const { id, warnings } = await save(jsonInBody(request, postableSilence, usage), reply, options);
+  return { silenceID: id, warnings };
 }
 
 interface Delivery {

@@ -104,7 +104,8 @@ export async function changeGroups(
     const { written, paused: wanted = before?.definition.paused } = group.definition;
     const paused = wanted?.filter((name) => written.rules.some(({ alert }) => alert === name));
     const definition = { ...group.definition, owner, paused: paused?.length ? paused : undefined };
-    if (!before && !isUnrestricted && teams.some(({ name }) => name !== owner && group.namespace === `console-${name}`))
+    const reservedFor = /^(?:console|objectives)-(.+)$/s.exec(group.namespace)?.[1];
+    if (!before && !isUnrestricted && teams.some(({ name }) => name !== owner && name === reservedFor))
       throw new OwnerError('the console saves the rules of another team in this namespace; choose another one');
     if (owner) checkFixedLabels(definition, teamNamed(request, options, owner), teams);
     if (before) kept.delete(before);

@@ -65,6 +65,10 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
     route('GET', '/api/silences', alertmanager('list'), permit('reader', 'filtered'));
     route('POST', '/api/silences', alertmanager('create'));
     route('DELETE', '/api/silences/:id', alertmanager('end'));
+    route('GET', '/api/v2/silences', alertmanager('listV2'), permit('reader', 'filtered'));
+    route('POST', '/api/v2/silences', alertmanager('saveV2'));
+    route('GET', '/api/v2/silence/:id', alertmanager('readV2'), permit('reader', 'filtered'));
+    route('DELETE', '/api/v2/silence/:id', alertmanager('end'));
 
     const receivers = handlersOf(() => import('./receivers-api.ts'), options);
     route('GET', '/api/receivers', receivers('list'), permit('reader', 'filtered'));

@@ -2,21 +2,22 @@
 import { randomUUID } from 'node:crypto';
 import { checkOperator } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { callAction, type DocumentRecord, evaluatesRules, testReceiver } from '@signaldb/protocol';
+import { alertsPerMessageMax, callAction, type DocumentRecord, evaluatesRules, testReceiver } from '@signaldb/protocol';
 import type { SavedReceiver } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { jsonInBody } from '../http/json-body.ts';
 import { reject } from '../http/params.ts';
 import { noteChange } from '../http/record-requests.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 import { checkedOwner, requestedOwner, teamNamed } from './change-groups.ts';
-import { jsonInBody, matcherJson } from './json-body.ts';
+import { matcherJson } from './matcher-json.ts';
 import { ownerTestOf } from './permitted-alerts.ts';
 
 const kind = 'receiver';
 const receiversMax = 100;
-const testMsMax = 20_000;
+const testMsMax = 25_000;
 
 /** The settings may also name files here. Through the API, that would send any file of a runner to any server. */
 const hasValidFragment = (url: string): boolean =>
@@ -34,11 +35,12 @@ const receiverJson = z.strictObject({
     .refine(hasValidFragment, 'after #, expected bearer_token=TOKEN or header=NAME:VALUE, joined by &')
     .optional(),
   matchers: z.array(matcherJson).max(50).optional(),
+  alertsPerMessage: z.number().int().min(1).max(alertsPerMessageMax).optional(),
 });
 
 function shown({ id, owner, json }: DocumentRecord) {
-  const { name, kind, matchers }: SavedReceiver = JSON.parse(json);
-  return { id, name, kind, matchers, owner };
+  const { name, kind, matchers, alertsPerMessage }: SavedReceiver = JSON.parse(json);
+  return { id, name, kind, matchers, alertsPerMessage, owner };
 }
 
 async function visible(request: FastifyRequest, { controlPlane }: RulesApiOptions): Promise<DocumentRecord[]> {
@@ -86,6 +88,7 @@ export async function save(request: FastifyRequest, _: FastifyReply, options: Ru
     kind: isSlack ? 'slack' : (given.kind ?? before?.kind ?? 'webhook'),
     url,
     matchers: given.matchers ?? before?.matchers ?? [],
+    alertsPerMessage: given.alertsPerMessage ?? before?.alertsPerMessage,
   };
   const id = stored?.id ?? randomUUID();
   const document = { tenant: singleTenant(request), kind, id, owner, json: JSON.stringify(receiver) };

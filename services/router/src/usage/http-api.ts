@@ -1,6 +1,7 @@
 import { type Account, identityOf, selectorsOf, unfilteredError } from '@signaldb/access';
 import type { ControlPlane } from '@signaldb/cluster';
-import { parseAccessSelector } from '@signaldb/query-kit/policy';
+import { describeSource, labelsOfSource, namedSourcesOf, selectorOfSource } from '@signaldb/protocol';
+import { parseAccessSelector, permitsLabels, policyOf } from '@signaldb/query-kit/policy';
 import type { FastifyInstance } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
 import { choice, reject, wholeNumber } from '../http/params.ts';
@@ -10,7 +11,7 @@ import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { entriesMax, usageReport } from './report.ts';
 
 /** The account as if it had these selectors. They would replace its own, so it must have none. */
-function narrowed(account: Account, tenant: string, selectors: readonly string[] | undefined): Account {
+export function narrowed(account: Account, tenant: string, selectors: readonly string[] | undefined): Account {
   if (!selectors) return account;
   if (selectorsOf(account, tenant)) throw unfilteredError(account);
   try {
@@ -21,11 +22,19 @@ function narrowed(account: Account, tenant: string, selectors: readonly string[]
   return { ...account, identity: identityOf(account), bindings: [{ role: 'reader', tenants: [tenant], selectors }] };
 }
 
-/** Adds `GET /api/usage`: docs/run/usage.md. */
+/** Adds `GET /api/usage` and its list of sources: docs/run/usage.md. */
 export function addUsageApi(
   app: FastifyInstance,
   options: QueryRouteOptions & { readonly controlPlane: ControlPlane },
 ): void {
+  app.get('/api/usage/sources', permit('reader', 'filtered'), async (request) => {
+    const tenant = singleTenant(request);
+    const policy = policyOf(selectorsOf(accountOf(request), tenant));
+    const sources = namedSourcesOf(await options.controlPlane.listServices())
+      .filter((one) => one.tenant === tenant && (!policy || permitsLabels(policy, new Map(labelsOfSource(one)))))
+      .map((one) => ({ ...one, selector: selectorOfSource(one), description: describeSource(one) }));
+    return { sources };
+  });
   app.get('/api/usage', permit('reader', 'filtered'), (request, reply) => {
     const params = paramsOf(request);
     const limit = wholeNumber(params, 'limit', { min: 1, max: entriesMax, default: 10 });

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { fullHeader } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { type Acceptor, AcceptorPool } from './acceptor-pool.ts';
@@ -59,6 +59,35 @@ describe('the pool of acceptors', () => {
     pool.close();
     return { outcome, received: received.filter((kind) => kind !== 'hangs') };
   }
+
+  it.each([
+    [204, 1],
+    [429, 2],
+  ])(
+    'lets a slow write wait only if its acceptor stores others: after %d, it makes %d choices',
+    async (status, choices) => {
+      const server = createServer(({ url }, response) => url === '/other' && response.writeHead(status).end());
+      servers.push(server);
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+      const acceptors = jest.fn(() => [{ address, recognisesRepeats: true } as Acceptor]);
+      const pool = new AcceptorPool({ acceptors });
+      const stop = new AbortController();
+      const write = { method: 'POST', headers: {}, body: Buffer.from('d'), hedgeAfterMs: 3000, signal: stop.signal };
+      jest.useFakeTimers({ doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
+      try {
+        pool.send({ ...write, url: '/slow' }).catch(() => {});
+        await jest.advanceTimersByTimeAsync(2000);
+        await pool.send({ ...write, url: '/other' });
+        await jest.advanceTimersByTimeAsync(2000);
+        expect(acceptors.mock.calls.length - 1).toBe(choices);
+      } finally {
+        jest.useRealTimers();
+        stop.abort();
+        pool.close();
+      }
+    },
+  );
 
   it.each<[Behaviour[], boolean, number | string, Behaviour[]]>([
     [['accepts', 'rejects'], true, 204, ['accepts']],

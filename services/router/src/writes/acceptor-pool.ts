@@ -10,6 +10,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { fullHeader, type WriteEndpoint } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { createBackoff, orAfter } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 
 export interface Acceptor extends WriteEndpoint {
   readonly serviceId: string;
@@ -52,6 +53,8 @@ export interface AcceptorPoolOptions {
 
 /** An acceptor that has failed is tried last for this long. */
 const avoidMs = 10_000;
+/** After so many times `hedgeAfterMs`, the connection may be at fault. */
+const busyWaitsMax = 5;
 const connectErrors: readonly (string | undefined)[] = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', dialTimeoutCode];
 
 /** Connections to the HTTP ports of the acceptors. */
@@ -60,6 +63,8 @@ export class AcceptorPool {
   readonly #plain = new http.Agent({ keepAlive: true, timeout: 60_000 });
   readonly #secure = new https.Agent({ keepAlive: true, timeout: 60_000 });
   readonly #avoided = new Map<string, NodeJS.Timeout>();
+  /** When each acceptor has last stored a write. */
+  readonly #storedMs = new Cache<number>({ entriesMax: 1000 });
 
   constructor(options: AcceptorPoolOptions) {
     this.#options = options;
@@ -83,7 +88,7 @@ export class AcceptorPool {
           continue;
         }
         const first = Promise.race([...running.values()].map(({ done }) => done));
-        const attempt = await (next?.recognisesRepeats === false ? first : orAfter(first, write.hedgeAfterMs));
+        const attempt = await (next?.recognisesRepeats === false ? first : this.#untilSilent(first, next, write));
         if (!attempt) {
           for (const address of running.keys()) this.#avoid(address);
           failed.clear();
@@ -107,6 +112,20 @@ export class AcceptorPool {
   close(): void {
     this.#plain.destroy();
     this.#secure.destroy();
+  }
+
+  /** An acceptor that stores other writes is only busy. A second attempt would double the load. */
+  async #untilSilent(
+    first: Promise<Attempt>,
+    acceptor: Acceptor | undefined,
+    write: Write,
+  ): Promise<Attempt | undefined> {
+    for (let waits = 1; ; waits++) {
+      const sinceMs = performance.now() + write.hedgeAfterMs / 4;
+      const attempt = await orAfter(first, write.hedgeAfterMs);
+      if (attempt || waits === busyWaitsMax || (this.#storedMs.get(acceptor?.address ?? '') ?? 0) < sinceMs)
+        return attempt;
+    }
   }
 
   /** A hash spreads the load, and lets a client's retry meet its first attempt. */
@@ -136,6 +155,7 @@ export class AcceptorPool {
       .then(async (response) => {
         const whole = { status: response.statusCode!, headers: response.headers, body: await buffer(response) };
         isComplete = true;
+        if (whole.status < 300) this.#storedMs.set(acceptor.address, performance.now());
         return whole;
       })
       .catch((error: NodeJS.ErrnoException) => Object.assign(new Error(error.message), { code: error.code }))

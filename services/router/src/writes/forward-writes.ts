@@ -89,7 +89,9 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
       path === pushPaths.remoteWrite || path === pushPaths.remoteWriteOrLoki || signalsByPath.get(path) === 'metrics';
     const source = httpSourceOf(request);
     const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? source.sender : undefined;
-    return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
+    // Each signal has its own share of the memory.
+    const reading = { memory, tenant: tenant + path, bytesMax, limitName: 'acceptor.requestBytesMax' };
+    return readBody(request, reading, (body) => {
       const authorization = access.clusterKey.authorization();
       const headers = {
         ...pick(request.headers, requestHeaders),

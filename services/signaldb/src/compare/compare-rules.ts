@@ -6,7 +6,7 @@ import { type Comparison, type Finding, stepsUntil } from './comparison.ts';
 import { ofBoth, type Pair, type Rule, type Series, type Steps } from './prometheus-api.ts';
 import { resultDifference } from './result-difference.ts';
 
-type RuleFindings = Record<'rules' | 'results' | 'uncertain', Finding[]>;
+type RuleFindings = Record<'rules' | 'results' | 'uncertain' | 'expected', Finding[]>;
 
 /** With fewer, nothing shows how much a series changes by itself. */
 const stepsMin = 3;
@@ -104,13 +104,18 @@ async function comparePair(
 
 /** Finds the rules that SignalDB lacks, those with other results, and those that the user has to judge. */
 export async function compareRules(comparison: Comparison, rules: Pair<readonly Rule[]>): Promise<RuleFindings> {
-  const { isIgnored } = comparison;
-  const findings: RuleFindings = { rules: [], results: [], uncertain: [] };
+  const { isIgnored, stack } = comparison;
+  const findings: RuleFindings = { rules: [], results: [], uncertain: [], expected: [] };
   const partners = partnersOf(rules);
   const recording = rules.flat().filter(({ type }) => type === 'recording');
   const timesByStep = new Map<number, number[]>();
   for (const rule of rules[0].filter(({ name, group }) => !isIgnored(name) && !isIgnored(group))) {
     const partner = partners.get(rule);
+    if (stack?.hasRule(rule) && !partner?.lastError) {
+      const detail = partner ? 'a rule that has the chart’s definition' : 'a rule with another name or no counterpart';
+      findings.expected.push({ name: rule.name, detail });
+      continue;
+    }
     if (!partner) {
       findings.rules.push({ name: rule.name, detail: rule.group });
       continue;

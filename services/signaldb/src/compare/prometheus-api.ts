@@ -1,4 +1,5 @@
 // The calls of Prometheus' API that a comparison makes to both servers.
+import { type Matcher, withMatchers } from '@signaldb/promql';
 import type { Server } from '../import/server.ts';
 
 /** A series of a result. A native histogram is represented by its count. */
@@ -11,7 +12,7 @@ export interface Series {
 /** The times of a range query, in whole seconds. */
 export type Steps = Readonly<Record<'start' | 'end' | 'step', number>>;
 
-/** A rule, with the name and the interval in seconds of its group. */
+/** A rule, with the name, the file and the interval in seconds of its group. */
 export interface Rule {
   readonly type: 'alerting' | 'recording';
   readonly name: string;
@@ -20,6 +21,7 @@ export interface Rule {
   readonly labels?: Series['labels'];
   readonly lastError?: string;
   readonly group: string;
+  readonly file: string;
   readonly interval: number;
 }
 
@@ -45,10 +47,26 @@ const lookbackSeconds = 300;
 export class PrometheusApi {
   readonly #server: Server;
   readonly #prefix: string;
+  readonly #matchers: readonly Matcher[];
 
-  constructor(server: Server, prefix = '') {
+  constructor(server: Server, prefix = '', matchers: readonly Matcher[] = []) {
     this.#server = server;
     this.#prefix = prefix;
+    this.#matchers = matchers;
+  }
+
+  /** The same server, with only the series that match. */
+  within(matchers: readonly Matcher[]): PrometheusApi {
+    return new PrometheusApi(this.#server, this.#prefix, matchers);
+  }
+
+  #restricted(query: string): string {
+    try {
+      return this.#matchers.length > 0 ? withMatchers(query, this.#matchers) : query;
+    } catch {
+      // A rule may be in another language. The server's error then says so.
+      return query;
+    }
   }
 
   async #data<T>(path: string, call: Parameters<Server['json']>[1]): Promise<T> {
@@ -62,7 +80,7 @@ export class PrometheusApi {
   async range(query: string, steps: Steps): Promise<Series[]> {
     const { result } = await this.#data<{ result: SeriesJson[] }>('query_range', {
       params: steps,
-      body: String(new URLSearchParams({ query })),
+      body: String(new URLSearchParams({ query: this.#restricted(query) })),
       headers: { 'content-type': 'application/x-www-form-urlencoded' },
     });
     return result.map(({ metric, values = [], histograms = [] }) => {
@@ -75,15 +93,26 @@ export class PrometheusApi {
   }
 
   /** The values of a label in the series that are current at a time. Prometheus adds those of the last hours. */
-  async labelValues(label: string, time: number, selector?: string): Promise<Set<string>> {
-    const params = { start: time - lookbackSeconds, ...(selector && { 'match[]': selector }) };
-    return new Set(await this.#data<string[] | null>(`label/${label}/values`, { params }));
+  labelValues(label: string, time: number, selector?: string): Promise<Set<string>> {
+    return this.#list(`label/${label}/values`, time, selector ?? (this.#matchers.length > 0 ? `{${label}!=""}` : ''));
+  }
+
+  /** The names of the labels in the same series. */
+  labelNames(time: number, selector: string): Promise<Set<string>> {
+    return this.#list('labels', time, selector);
+  }
+
+  async #list(path: string, time: number, selector: string): Promise<Set<string>> {
+    const params = { start: time - lookbackSeconds, ...(selector && { 'match[]': this.#restricted(selector) }) };
+    return new Set(await this.#data<string[] | null>(path, { params }));
   }
 
   async rules(): Promise<Rule[]> {
-    type Groups = { groups: { name: string; interval: number; rules: Rule[] }[] };
+    type Groups = { groups: { name: string; file?: string; interval: number; rules: Rule[] }[] };
     const { groups } = await this.#data<Groups>('rules', { params: { exclude_alerts: 'true' } });
-    return groups.flatMap(({ name, interval, rules }) => rules.map((rule) => ({ ...rule, group: name, interval })));
+    return groups.flatMap(({ name, file = '', interval, rules }) =>
+      rules.map((rule) => ({ ...rule, group: name, file, interval })),
+    );
   }
 
   /** False too if the server doesn't say. */

@@ -18,7 +18,10 @@ interface Row {
 /** Identifies a series. It is JSON, with the sorted pairs of name and value. */
 export const seriesKey = (labels: Labels): string =>
   JSON.stringify(
-    [...labels].filter(([, value]) => typeof value === 'string' && value !== '').sort(([a], [b]) => (a < b ? -1 : 1)),
+    // SQL shows a label of the overflow column in its own column too.
+    [...new Map([...labels].filter(([, value]) => typeof value === 'string' && value !== ''))].sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    ),
   );
 
 /** The Unix times in milliseconds of the samples of some metrics, by `seriesKey`. */

@@ -55,6 +55,7 @@ interface ListedRule {
   readonly language: string;
   readonly health: string;
   readonly lastError?: string;
+  readonly waitingFor?: string;
   readonly state?: string;
   readonly alerts?: readonly unknown[];
 }
@@ -67,13 +68,13 @@ const list = defineCommand({
     type Listed = { data: { groups: { file: string; name: string; rules: ListedRule[] }[] }; warnings?: string[] };
     const { data, warnings = [] } = await callApi<Listed>(config, 'GET', '/prometheus/api/v1/rules');
     const rows = data.groups.flatMap(({ file, name: group, rules }) =>
-      rules.map(({ name, language, health, lastError, state = 'recording', alerts = [] }) => [
+      rules.map(({ name, language, health, lastError, waitingFor, state = 'recording', alerts = [] }) => [
         file,
         group,
         name,
         language,
         alerts.length > 0 ? `${state} (${alerts.length})` : state,
-        lastError ?? health,
+        lastError ?? (waitingFor ? `waiting for ${waitingFor}` : health),
       ]),
     );
     const head = ['NAMESPACE', 'GROUP', 'RULE', 'LANGUAGE', 'STATE', 'HEALTH'];

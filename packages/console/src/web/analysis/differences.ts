@@ -1,8 +1,9 @@
 // "What is different?": ranks the values that TraceQL's compare() counts in a selection of spans and in the others.
-import { withoutStrings } from '../model/queries.ts';
+import { quote, withFilters, withoutStrings } from '../model/queries.ts';
 import { type AnyValue, type Attributes, valueText } from '../model/traces/span-tree.ts';
 import { conditionOf } from './conditions.ts';
 import type { Period } from './samples.ts';
+import { serviceField } from './services.ts';
 import { type Source, spanTotals, unixNs } from './source.ts';
 
 export interface Selection {
@@ -38,7 +39,21 @@ interface Count {
   readonly count: number;
 }
 
-const sumOf = (counts: readonly Count[]) => counts.reduce((sum, { count }) => sum + count, 0);
+const sumOf = (counts: readonly { count: number }[]) => counts.reduce((sum, { count }) => sum + count, 0);
+
+const countsOf = (totals: readonly { typed: Attributes; value: number }[]): Count[] =>
+  totals.flatMap(({ typed, value: count }) => {
+    const cohort = valueText(typed.find(({ key }) => key === '__meta_type')?.value);
+    return typed.flatMap(({ key, value = {} }) =>
+      key === '__meta_type' ? [] : { cohort, attribute: key, value, count },
+    );
+  });
+
+/** Every span has a status, so the greatest total is the size of its cohort. */
+function sizesOf(counts: readonly Count[]) {
+  const sizeOf = (name: string) => counts.reduce((most, one) => Math.max(most, one.cohort === name ? one.count : 0), 0);
+  return { selected: sizeOf('selection_total'), others: sizeOf('baseline_total') };
+}
 
 /** The most spans of the baseline that can have a value which it doesn't list. */
 function unlistedMax(own: readonly Count[]): number {
@@ -46,7 +61,7 @@ function unlistedMax(own: readonly Count[]): number {
   const total = sumOf(own.filter(({ cohort }) => cohort === 'baseline_total'));
   const least =
     listed.length < listedMax ? Math.ceil(total * listedShareMin) : Math.min(...listed.map(({ count }) => count));
-  return Math.max(0, Math.min(least, total - sumOf(listed)));
+  return Math.max(0, Math.min(least, Math.round(total - sumOf(listed))));
 }
 
 /** How many of the selected and of the other spans a sample has. */
@@ -64,15 +79,8 @@ export function rankDifferences(
   ignored: readonly string[],
   sample?: SampledSpans,
 ) {
-  const counts = totals.flatMap(({ typed, value: count }): Count[] => {
-    const cohort = valueText(typed.find(({ key }) => key === '__meta_type')?.value);
-    return typed.flatMap(({ key, value = {} }) =>
-      key === '__meta_type' ? [] : { cohort, attribute: key, value, count },
-    );
-  });
-  // Every span has a status, so the greatest total is the size of the cohort.
-  const sizeOf = (name: string) => counts.reduce((most, one) => Math.max(most, one.cohort === name ? one.count : 0), 0);
-  const [selected, others] = [sizeOf('selection_total'), sizeOf('baseline_total')];
+  const counts = countsOf(totals);
+  const { selected, others } = sizesOf(counts);
   const gapOf = ({ selectedShare, otherShare }: Difference) => selectedShare - otherShare;
   const seen = sample ?? { selected, others };
   const isSignificant = (difference: Difference) => {
@@ -110,19 +118,79 @@ export function rankDifferences(
 /** How the message of a response begins if compare() has sampled. */
 const sampledNote = /^sampled (\d+) spans of the selection and (\d+) [^;]*(?:; )?/;
 
-/** Compares a selection of the spans that a query finds with the rest of them. Unless `isWhole`, many spans are sampled. */
-export async function loadDifferences(source: Source, spans: string, selection: Selection, isWhole = true) {
-  const { condition, period } = selection;
+async function compare(source: Source, spans: string, { condition, period }: Selection, isWhole: boolean) {
   const times = period ? `, ${unixNs(period.fromMs)}, ${unixNs(period.toMs)}` : '';
   const query = `${spans}\n| compare({ ${condition} }, ${listedMax}${times}) with(sample=${!isWhole})`;
   const { totals, message = '' } = await spanTotals(source, query);
   const note = sampledNote.exec(message);
   const sample: SampledSpans | undefined = note ? { selected: Number(note[1]), others: Number(note[2]) } : undefined;
-  const ignored = withoutStrings(condition).match(/[\w.]+/g) ?? [];
+  return { totals, sample, ...sizesOf(countsOf(totals)), message: message.replace(sampledNote, '') || undefined };
+}
+type Comparison = Awaited<ReturnType<typeof compare>>;
+
+const operationsMax = 6;
+
+/** The operations with the most selected spans. None if the selection is spread over many. */
+async function selectedOperations(source: Source, spans: string, { condition, period }: Selection) {
+  const query = `${withFilters(spans, [condition])}\n| count_over_time() by(${serviceField}, name)`;
+  const { totals } = await spanTotals({ ...source, ...period }, query);
+  const all = totals.map(({ labels, value }) => ({ service: labels[serviceField], name: labels.name, count: value }));
+  const total = sumOf(all);
+  const first = all
+    .flatMap(({ service, name, count }) => (service && name && count > 0 ? { service, name, count } : []))
+    .sort((a, b) => b.count - a.count)
+    .slice(0, operationsMax);
+  return { total, operations: sumOf(first) > total / 2 ? first : [] };
+}
+
+/**
+ * Adds up the comparisons of several operations by direct standardization: the other spans are weighted so that they have
+ * the selection's mix of operations. `seen` has Kish's effective size for them.
+ */
+function standardized(parts: readonly Comparison[]) {
+  const sum = (of: (part: Comparison) => number) => parts.reduce((total, part) => total + of(part), 0);
+  const [selected, others] = [sum((part) => part.selected), sum((part) => part.others)];
+  const merged = new Map<string, { typed: Attributes; value: number }>();
+  for (const part of parts)
+    for (const { typed, labels, value } of part.totals) {
+      const weight = labels.__meta_type?.startsWith('baseline') ? part.selected / selected / (part.others / others) : 1;
+      const key = JSON.stringify(typed);
+      merged.set(key, { typed, value: (merged.get(key)?.value ?? 0) + weight * value });
+    }
+  const seenOf = (part: Comparison) => part.sample ?? part;
+  const read = { selected: sum((part) => seenOf(part).selected), others: sum((part) => seenOf(part).others) };
   return {
-    ...rankDifferences(totals, ignored, sample),
-    message: message.replace(sampledNote, '') || undefined,
-    sample,
+    ...{ totals: [...merged.values()], selected, others },
+    seen: { ...read, others: 1 / sum((part) => (part.selected / selected) ** 2 / seenOf(part).others) },
+    sample: parts.some((part) => part.sample) ? read : undefined,
+    message: parts.find((part) => part.message)?.message,
+  };
+}
+
+/**
+ * Compares a selection of the spans that a query finds with the other spans of the same `operations`, because spans of
+ * different operations differ in nearly everything. If most selected spans have no such others, `operations` is empty,
+ * and all other spans are used. Unless `isWhole`, many spans are sampled.
+ */
+export async function loadDifferences(source: Source, spans: string, selection: Selection, isWhole = true) {
+  const { total, operations } = await selectedOperations(source, spans, selection);
+  const compared = await Promise.all(
+    operations.map(async ({ service, name }) => {
+      const own = withFilters(spans, [`${serviceField} = ${quote(service)} && name = ${quote(name)}`]);
+      return { name, ...(await compare(source, own, selection, isWhole)) };
+    }),
+  );
+  const parts = compared.filter(({ selected, others }) => selected > 0 && others > 0);
+  const isAlike = parts.reduce((sum, { selected }) => sum + selected, 0) > total / 2;
+  const found = isAlike
+    ? standardized(parts)
+    : { seen: undefined, ...(await compare(source, spans, selection, isWhole)) };
+  const { totals, selected, others, seen, sample, message } = found;
+  const ignored = withoutStrings(selection.condition).match(/[\w.]+/g) ?? [];
+  return {
+    ...{ selected, others, sample, message },
+    differences: rankDifferences(totals, ignored, seen ?? sample).differences,
+    operations: isAlike ? [...new Set(parts.map(({ name }) => name))] : [],
   };
 }
 

@@ -2,24 +2,32 @@
 // browser's or Node's own APIs.
 export { msOfNs } from '../model/format.ts';
 export { logQuery } from '../model/log-search.ts';
+export { metricsWithWords } from '../model/metric-query.ts';
 export { timeParameter, traceIdIn } from '../model/pasted.ts';
 export { hasAllWords, isTraceMetrics, traceQuery } from '../model/queries.ts';
 export { type Series, sumOf } from '../model/series.ts';
 export { readSqlAnswer } from '../model/sql-answer.ts';
 export { withRange } from '../model/sql-text.ts';
 export { fittedStep, parseRange, secondsOf, stepsUpToEnd } from '../model/time-range.ts';
+export { conversationOf } from '../model/traces/conversation.ts';
 export { spanTimes } from '../model/traces/span-times.ts';
 export { deepestError, type OtlpTrace, type SpanRow, spanTree } from '../model/traces/span-tree.ts';
+export { loadAlertChanges } from './alert/causes.ts';
 export { aroundStart, loadAlertEvents } from './alert/events.ts';
-export { loadAlertLines, loadAlertTraces } from './alert/examples.ts';
+export { loadAlertLines } from './alert/examples.ts';
 export { findAlert, loadFirings, ownFiring, periodOfAlert } from './alert/find-alert.ts';
+export { loadAlertDifferences, loadAlertTraces } from './alert/traces.ts';
 export { type AlertValues, faultPeriod, loadAlertValues } from './alert/values.ts';
 export { alertParams, loadAlerts } from './alerts.ts';
 export { changeKinds } from './change-kinds.ts';
 export { confinementText, loadChangedServices, type RankedChange } from './change-ranking.ts';
 export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
 export { exactSpansMax, loadRequestDurations } from './durations.ts';
-export { exceptionLines, exceptionSpans, loadExample, loadExceptions } from './exceptions.ts';
+export { firstVersionOf, groupKey, loadExample, loadExceptions } from './exceptions/groups.ts';
+export { loadRequestDifferences } from './exceptions/requests.ts';
+export { exceptionLines, exceptionSpans } from './exceptions.ts';
+export { loadMetricOverview, loadServiceMetrics } from './metric-overview.ts';
+export { loadModelCalls } from './model-calls.ts';
 export { loadMap, loadNeighbours, type Neighbour } from './sampled-calls.ts';
 export { filteredSource, loadFilterValues } from './service-filter.ts';
 export { loadRequests, loadVersions, type RequestFigures, scopeOf } from './services.ts';
@@ -35,3 +43,4 @@ export {
   spanSteps,
   unixNs,
 } from './source.ts';
+export { loadStatements } from './statements.ts';

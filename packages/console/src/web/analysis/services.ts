@@ -64,6 +64,12 @@ export async function loadVersions(source: Source, service: string, stepSeconds:
   return found.sort((a, b) => b.firstMs - a.firstMs || b.lastMs - a.lastMs);
 }
 
+/** The first request to each of `loadVersions`' versions that began after the oldest one. */
+export const versionStarts = (versions: readonly RequestFigures[]): { timeMs: number; text: string }[] =>
+  versions
+    .filter(({ name, firstMs }) => name && firstMs > versions.at(-1)!.firstMs + 60_000)
+    .map(({ name, firstMs }) => ({ timeMs: firstMs, text: `First request to version ${name}` }));
+
 /** Finding the parents of spans takes a second for a million, so calls are first read from about this many requests. */
 const mappedRequestsMax = 20_000;
 

@@ -55,6 +55,10 @@ export const withManySeries = ({ fromMs, toMs, get }: Source): Source => ({
   get: (path, params) => get(path, { ...params, maxSeries: 1_000_000 }),
 });
 
+/** A source that reads what the rules of an owner read. */
+export const asOwner = (source: Source, owner: string | undefined): Source =>
+  owner ? { ...source, get: (path, params) => source.get(path, { ...params, as_team: owner }) } : source;
+
 /** Runs a TraceQL metrics query. `message` says why series are missing, if some are. */
 export async function spanSteps(source: Source, q: string, stepSeconds: number) {
   const params = { q: withoutExemplars(q), step: `${stepSeconds}s`, ...secondsOf(source) };

@@ -8,6 +8,7 @@ export interface Receiver {
   readonly name: string;
   readonly kind: string;
   readonly matchers: readonly Matcher[];
+  readonly alertsPerMessage?: number;
   readonly owner?: string;
 }
 

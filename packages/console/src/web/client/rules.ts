@@ -7,7 +7,7 @@ import {
   ruleOfDraft,
   type WrittenRule,
 } from '../model/alerts/rule-draft.ts';
-import type { RuleLanguage } from '../model/alerts/rule-expression.ts';
+import { countedAtEnd, type RuleLanguage } from '../model/alerts/rule-expression.ts';
 import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, mayChange, mayEditAll, request } from './http.ts';
@@ -28,8 +28,10 @@ interface RuleJson {
   readonly query: string;
   readonly language: RuleLanguage;
   readonly labels: Labels;
+  readonly annotations?: Labels;
   readonly health: 'unknown' | 'ok' | 'err';
   readonly lastError?: string;
+  readonly waitingFor?: string;
   readonly lastEvaluation: string;
   /** In seconds, as are `duration`, which is the rule's `for`, and a group's `interval`. */
   readonly evaluationTime: number;
@@ -141,15 +143,42 @@ export async function updateRule(
 export const isEditable = ({ type, group }: Rule): boolean =>
   type === 'alerting' && group.source === 'signaldb' && mayChangeOwned(group);
 
-/** The rule's group as it is stored now, with the language of each rule. */
-async function readGroup({ namespace, group: name, ...rule }: RulePlace) {
+/** The groups of SignalDB's own API as they are stored now, with the language of each rule. */
+async function readGroups() {
   type Stored = { namespace: string; name: string; source: string; owner?: string; languages: RuleLanguage[] };
   const { groups } = await getJson<{ groups: (Stored & { group: { rules: WrittenRule[] } })[] }>('api/rules', {});
-  const stored = groups.find((one) => one.source === 'signaldb' && one.namespace === namespace && one.name === name);
-  const rules = stored?.group.rules.map((one, i) => ({ ...one, language: stored.languages[i]! })) ?? [];
-  const written = rules.filter(({ alert }) => alert === rule.name)[rule.twin];
-  if (!written) throw new Error('This rule has been deleted or renamed in the meantime.');
-  return { group: { ...stored!.group, name, rules }, written, owner: stored!.owner };
+  return groups
+    .filter(({ source }) => source === 'signaldb')
+    .map(({ namespace, name, owner, languages, group }) => {
+      const rules = group.rules.map((one, i) => ({ ...one, language: languages[i]! }));
+      return { namespace, owner, group: { ...group, name, rules } };
+    });
+}
+
+async function readGroup({ namespace, group: name, ...rule }: RulePlace) {
+  const stored = (await readGroups()).find((one) => one.namespace === namespace && one.group.name === name);
+  const written = stored?.group.rules.filter(({ alert }) => alert === rule.name)[rule.twin];
+  if (!stored || !written) throw new Error('This rule has been deleted or renamed in the meantime.');
+  return { ...stored, written };
+}
+
+/** Whether an earlier version of the console has saved the rule so that it misses slow requests, and the user may update it. */
+export const countsAtStart = ({ language, query, group }: Rule): boolean =>
+  language === 'traceql' &&
+  group.source === 'signaldb' &&
+  /^(console|objectives)(-|$)/.test(group.file) &&
+  mayChangeOwned(group) &&
+  countedAtEnd(query) !== query;
+
+/** Lets all TraceQL rules in the groups of these rules count spans at their end. */
+export async function countAtEnd(outdated: readonly Rule[]): Promise<void> {
+  for (const { namespace, group } of await readGroups()) {
+    if (!outdated.some((rule) => rule.group.file === namespace && rule.group.name === group.name)) continue;
+    const rules = group.rules.map((one) =>
+      one.language === 'traceql' ? { ...one, expr: countedAtEnd(one.expr) } : one,
+    );
+    await request(pathOf(namespace), {}, { body: JSON.stringify({ ...group, rules }) });
+  }
 }
 
 export async function draftOf({ group, name, twin, duration = 0 }: Rule): Promise<RuleDraft> {

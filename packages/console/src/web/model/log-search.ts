@@ -17,6 +17,7 @@ function readingOf(search: Search, isNested = false): string {
   if (!field) return isPhrase ? `“${text}”` : shown(text);
   if (field.operator === '==') return `${field.name} is exactly “${field.value}”`;
   if (field.operator !== ':') return `${field.name} ${field.operator} ${field.value}`;
+  if (field.name === 'body' && !field.isQuoted) return `the text has ${shown(field.value)}`;
   return field.value === '*' ? `${field.name} exists` : `${field.name} is ${shown(field.value)}`;
 }
 
@@ -58,14 +59,31 @@ export const fieldTerm = (name: string, value: string): string => `${nameInTerm(
 export const exactTerm = (name: string, value: string): string =>
   `${aliases.has(name) ? quoted(name) : nameInTerm(name)}==${valueInTerm(value)}`;
 
-/** What may have been meant if nothing is found: a term such as `db:5432` as text, or a part of the field's value. */
-export const looserSearches = (search: string): string[] =>
+/** A pasted message such as `NOT NULL constraint failed` as a phrase. Terms such as `level:error` around it stay. */
+function asPhrase(search: string): string[] {
+  const [, before, text = '', after] = /^((?:\w+[:=<>]\S+\s+)*)(.*?)((?:\s+\w+[:=<>]\S+)*)$/s.exec(search.trim()) ?? [];
+  return /(^|\s)((NOT|AND|OR)\s|[-!]\S)/.test(text) && !/^".*"$/s.test(text) ? [before + quoted(text) + after] : [];
+}
+
+/**
+ * What may have been meant if nothing is found: a term such as `db:5432` as text, a part of the field's value, or a message
+ * with operators as a phrase. An attribute that is a map has one of the `labels` for each member, and none of its own.
+ */
+export const looserSearches = (search: string, labels: readonly string[] = []): string[] =>
   wantedTerms(parseSearch(search))
     .flatMap(({ text, field }) => {
-      if (field?.operator !== ':' || field.value.includes('*') || aliases.has(field.name)) return [];
-      const typed = search.includes(text) ? text : fieldTerm(field.name, field.value);
-      return [quoted(text), fieldTerm(field.name, `*${field.value}*`)].map((term) => search.replace(typed, () => term));
+      if (field?.operator !== ':' || aliases.has(field.name)) return [];
+      const { name, value } = field;
+      const typed = search.includes(text) ? text : fieldTerm(name, value);
+      const members = labels.filter((label) => label.startsWith(`${labelOfField(name)}_`)).slice(0, 4);
+      const terms = [
+        ...(members.length > 0 ? [`(${members.map((label) => fieldTerm(label, value)).join(' OR ')})`] : []),
+        ...(/^(msg|message)$/.test(name) ? [fieldTerm('body', value)] : []),
+        ...(value.includes('*') ? [] : [quoted(text), fieldTerm(name, `*${value}*`)]),
+      ];
+      return terms.map((term) => search.replace(typed, () => term));
     })
+    .concat(asPhrase(search))
     .filter((other) => other !== search)
     .slice(0, 4);
 

@@ -86,3 +86,21 @@ export function hasPattern(line: string, pattern: string): boolean {
   }
   return pattern.endsWith('<_>') === at < line.length;
 }
+
+/** The fields with the type and the message of an exception, as OpenTelemetry and common loggers name them. */
+const exceptionFields = ['exception_', 'err_', 'error_'].map(
+  (prefix) => [`${prefix}type`, `${prefix}message`] as const,
+);
+
+/** The labels that `withOutcome` shows. */
+export const outcomeLabels: readonly string[] = ['event_name', ...exceptionFields.flat()];
+
+/** A message with the name of its event and its exception, unless it has them already. SDKs send these as attributes. */
+export function withOutcome(message: string, labels: Readonly<Record<string, string>>): string {
+  const unsaid = (name: string) => {
+    const text = (labels[name] ?? '').trim();
+    return message.includes(text) ? '' : text;
+  };
+  const exceptions = exceptionFields.map((names) => names.map(unsaid).filter(Boolean).join(': '));
+  return [message, unsaid('event_name'), ...new Set(exceptions)].filter(Boolean).join(' · ');
+}

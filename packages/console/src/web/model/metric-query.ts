@@ -1,5 +1,5 @@
 // The query for a metric that a user has chosen from the list.
-import { labelName, quote } from './queries.ts';
+import { hasAllWords, labelName, quote } from './queries.ts';
 
 export interface MetricChoice {
   readonly name: string;
@@ -21,6 +21,10 @@ export function selectorOf({ name, filters }: Pick<MetricChoice, 'name' | 'filte
   const inBraces = isPlain ? filters : [quote(name), ...filters];
   return `${isPlain ? name : ''}${inBraces.length > 0 ? `{${inBraces.join(', ')}}` : ''}`;
 }
+
+/** The names with all words of a search. A name of OpenTelemetry, such as `jvm.memory.used`, finds its metric too. */
+export const metricsWithWords = (names: readonly string[], search: string): string[] =>
+  names.filter((name) => hasAllWords(name, search.replace(/[.-]/g, ' ')));
 
 function meanIntervals(window: string): string {
   const over = (call: string) => `${call}_over_time(${window})`;

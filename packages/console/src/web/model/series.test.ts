@@ -47,13 +47,13 @@ it.each([
   [{ __name__: 'up', job: 'a', pod: '' }, 'up{job="a", pod=""}'],
 ])('names the series %j', (labels, expected) => expect(seriesName(labels)).toBe(expected));
 
-it('gives names that are shown together different colours, none of them green', () => {
+it('gives names that are shown together different colours, none of which looks like health', () => {
   const names = Array.from({ length: 12 }, (_, i) => `service-${i}`);
   keepColorsApart(names);
   const colors = names.map(colorOf);
   expect(new Set(colors).size).toBe(12);
-  const isGreen = (color: string) => color.slice(3, 5) > color.slice(1, 3) && color.slice(3, 5) > color.slice(5);
-  expect(colors.filter(isGreen)).toEqual([]);
+  const isGreenOrWarm = (color: string) => color.slice(3, 5) >= color.slice(5);
+  expect(colors.filter(isGreenOrWarm)).toEqual([]);
   keepColorsApart(names.slice(5));
   expect(names.map(colorOf)).toEqual(colors);
 });

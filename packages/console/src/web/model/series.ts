@@ -75,9 +75,9 @@ const palette = [
 export const errorColor = '#e5484d';
 export const colorAt = (index: number): string => palette[index % palette.length]!;
 
-/** Green and red would look like health. The spare colours are less distinct. */
-const nameColors = ['#5560ee', '#e08c0b', '#22b0e8', '#e868b8', '#96683a', '#a445dc', '#7c8aa5', '#d1b919'];
-const spareColors = ['#1d6fa5', '#b9a2f5', '#9c4a80', '#d9ab86'];
+/** Green, yellow, orange and red would look like health. The spare colours are less distinct. */
+const nameColors = ['#5560ee', '#0f8a9c', '#22b0e8', '#dd6fd0', '#b09af5', '#a445dc', '#7c8aa5', '#1d6fc4'];
+const spareColors = ['#4fcfd8', '#8f4a94', '#8fb4f5', '#566078'];
 const assignedColors = new Map<string, string>();
 
 /** A name has the same colour on all pages. It follows from the name alone, unless `keepColorsApart` has changed it. */

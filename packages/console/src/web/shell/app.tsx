@@ -10,6 +10,7 @@ import { type Lazy, lazy, loadStyles } from '../ui/lazy.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
 import { useEscape } from '../ui/use-escape.ts';
 import { AlertCount, alertCountId } from './alert-count.tsx';
+import { DropNotice } from './drop-notice.tsx';
 import { RangePicker } from './range-picker.tsx';
 import { CopyToken, SignIn } from './sign-in.tsx';
 import { useRestoredScroll } from './use-scroll.ts';
@@ -138,6 +139,12 @@ const pages: readonly Page[] = [
     title: 'Usage',
     icon: 'usage',
     Content: lazy(async () => (await import('../pages/usage/usage-page.tsx')).UsagePage),
+  },
+  {
+    path: 'drop-rules',
+    title: 'Drop rules',
+    icon: 'filter',
+    Content: lazy(async () => (await import('../pages/drop-rules/drop-rules-page.tsx')).DropRulesPage),
   },
   {
     path: 'queries',
@@ -269,6 +276,7 @@ function Shell({ session }: { session: Session }) {
           <Notice>The time range of this link is invalid. The page shows the last 15 minutes.</Notice>
         )}
         <PartialNotice />
+        {page?.hasRange && <DropNotice page={page.path} />}
         <Content page={page} traceId={isTrace ? traceId : undefined} />
       </main>
     </div>

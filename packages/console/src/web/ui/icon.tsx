@@ -7,6 +7,7 @@ const paths = {
   pipelines: 'M3 9h5v6H3zM16 3h5v6h-5zM16 15h5v6h-5zM8 12h4M16 6h-4v12h4',
   schemas: 'M12 3l9 5-9 5-9-5zM3 12l9 5 9-5M3 16l9 5 9-5',
   usage: 'M11 4a8.500 8.500 0 1 0 9 9h-9zM15 3v6h6a7 7 0 0 0-6-6z',
+  filter: 'M4 5h16l-6 8v7l-4-2v-5z',
   queries: 'M6 3h12M6 21h12M7 3v4l10 10v4M17 3v4L7 17v4',
   system: 'M4 4h16v7H4zM4 13h16v7H4zM8 7.500h.1M8 16.500h.1',
   dashboards: 'M4 4h7v9H4zM15 4h5v5h-5zM4 17h7v3H4zM15 13h5v7h-5z',

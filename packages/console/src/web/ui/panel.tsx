@@ -75,6 +75,9 @@ export const Figures = ({ figures }: { figures: readonly (readonly [string, Comp
   </dl>
 );
 
+/** Lets a name such as `gen_ai.usage.input_tokens` wrap between its words. */
+export const withBreaks = (name: string) => name.split(/(?<=[._/])/).flatMap((part, i) => [part, <wbr key={i} />]);
+
 /** Names with their values, such as attributes. */
 export const Pairs = (props: {
   pairs: readonly (readonly [string, string])[];
@@ -83,7 +86,7 @@ export const Pairs = (props: {
   <dl class="pairs">
     {props.pairs.map(([name, value], index) => (
       <div key={name}>
-        <dt>{name}</dt>
+        <dt>{withBreaks(name)}</dt>
         <dd>
           <span>
             <LongText text={value} />

@@ -12,10 +12,11 @@ import { literalPattern, matcher, quote } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
 import { alertParams, loadFiringAlerts } from '../alerts.ts';
 import { causeLeadMs, loadDeployments, namesService } from '../deployments.ts';
+import { groupKey, loadExceptions } from '../exceptions/groups.ts';
 import type { Period } from '../samples.ts';
-import { loadVersions } from '../services.ts';
+import { loadVersions, versionStarts } from '../services.ts';
 import { findLines, type Source } from '../source.ts';
-import { distinctLines, subjectsOf } from './examples.ts';
+import { distinctLines, fullMessage, subjectsOf } from './examples.ts';
 import type { FoundAlert } from './find-alert.ts';
 import { loadNewMessages } from './new-messages.ts';
 
@@ -24,7 +25,7 @@ export type PageLink = readonly [page: string, params: Parameters<Source['get']>
 
 /** Something that may explain an alert. */
 export interface AlertEvent {
-  readonly kind: 'deployment' | 'version' | 'kubernetes' | 'message' | 'alert';
+  readonly kind: 'deployment' | 'version' | 'exception' | 'kubernetes' | 'message' | 'alert';
   readonly timeMs: number;
   /** The service or object that it concerns. */
   readonly of?: string | undefined;
@@ -49,12 +50,24 @@ export const lineLink = (q: string, { timeMs, timeNs }: { timeMs: number; timeNs
 ];
 
 async function versionEvents(source: Source, service: string): Promise<AlertEvent[]> {
-  const versions = await loadVersions(source, service, 30);
-  return versions
-    .filter(({ name, firstMs }) => name && firstMs > versions.at(-1)!.firstMs + 60_000)
-    .map(({ name, firstMs }) => ({
-      ...{ kind: 'version', timeMs: firstMs, of: service, text: `First request to version ${name}` },
-      link: ['service', { name: service, from: source.fromMs, to: source.toMs }],
+  return versionStarts(await loadVersions(source, service, 30)).map((start) => ({
+    ...{ ...start, kind: 'version', of: service },
+    link: ['service', { name: service, from: source.fromMs, to: source.toMs }],
+  }));
+}
+
+/** The groups of exceptions that begin shortly before `startMs` or later, when the service has run without them. */
+async function exceptionEvents(source: Source, service: string, startMs: number): Promise<AlertEvent[]> {
+  const { groups, sample } = await loadExceptions(source, service, false);
+  // A sample doesn't say when a group began.
+  if (groups.length === 0 || sample.length > 0) return [];
+  const runningSinceMs = (await loadVersions(source, service, 30)).at(-1)?.firstMs ?? Infinity;
+  return groups
+    .filter(({ type, firstMs }) => type && firstMs > Math.max(startMs - causeLeadMs, runningSinceMs + 60_000))
+    .map((group) => ({
+      ...{ kind: 'exception', timeMs: group.firstMs, of: service },
+      text: [group.type, group.occurrences[0]?.message].filter(Boolean).join(': '),
+      link: ['exceptions', { service, group: groupKey(group), from: source.fromMs, to: source.toMs }],
     }));
 }
 
@@ -130,7 +143,7 @@ export async function loadAlertEvents(source: Source, alert: FoundAlert, startMs
     const { lines, note } = await loadNewMessages(source, logql, startMs);
     if (note) notes.push(`New log messages of ${subject} may be missing: ${note}`);
     return lines.map((line) => ({
-      ...{ kind: 'message', timeMs: line.timeMs, of: line.labels.service_name, text: line.message },
+      ...{ kind: 'message', timeMs: line.timeMs, of: line.labels.service_name, text: fullMessage(line) },
       link: lineLink(logql, line),
     }));
   };
@@ -138,6 +151,7 @@ export async function loadAlertEvents(source: Source, alert: FoundAlert, startMs
   const found = await Promise.all([
     ...subjects.map((one) => nearest(`New log messages of ${one.subject}`, messages(one))),
     ...services.map((service) => nearest(`Versions of ${service}`, versionEvents(source, service))),
+    ...services.map((service) => nearest(`New exceptions of ${service}`, exceptionEvents(source, service, startMs))),
     nearest('Deployments', deployments()),
     nearest("Kubernetes' events", kubernetesEvents(source, labels, services)),
     nearest('Other alerts', otherAlerts(source, alert)),

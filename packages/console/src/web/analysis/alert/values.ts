@@ -12,8 +12,9 @@ import { type Labels, type Series, seriesName } from '../../model/series.ts';
 import { fittedStep } from '../../model/time-range.ts';
 import { causeLeadMs } from '../deployments.ts';
 import type { Period } from '../samples.ts';
-import { type Matrix, type Source, seriesOfMatrix, spanSteps, spanTotals } from '../source.ts';
+import { asOwner, type Matrix, type Source, seriesOfMatrix, spanTotals } from '../source.ts';
 import type { FoundAlert } from './find-alert.ts';
+import { ruleSteps } from './rule-steps.ts';
 
 /** One condition of a rule, with the series of one alert. */
 export interface AlertValues extends Condition {
@@ -26,8 +27,10 @@ export interface AlertValues extends Condition {
 }
 
 /** A rule, and the labels of the wanted series. */
-export interface ValueChoice extends Pick<FoundAlert, 'seriesLabels'> {
-  readonly rule: Pick<NonNullable<FoundAlert['rule']>, 'language' | 'query' | 'range' | 'owner'> | undefined;
+export interface ValueChoice extends Pick<FoundAlert, 'seriesLabels'>, Partial<Pick<FoundAlert, 'sinceMs'>> {
+  readonly rule:
+    | Pick<NonNullable<FoundAlert['rule']>, 'language' | 'query' | 'range' | 'owner' | 'annotations'>
+    | undefined;
 }
 
 /** A condition has at most this many series. */
@@ -35,11 +38,11 @@ export const seriesMax = 10;
 const [conditionsMax, stepsMax] = [4, 360];
 
 /** The steps are the rule's ranges. The last one isn't over, so the range that ends with the source replaces it. */
-async function spanSeries(source: Source, query: string, stepSeconds: number): Promise<Series[]> {
+async function spanSeries(source: Source, query: string, stepSeconds: number, sinceMs?: number): Promise<Series[]> {
   const stepMs = stepSeconds * 1000;
   const end = Math.floor(source.toMs / 1000);
-  const [{ series }, { totals }] = await Promise.all([
-    spanSteps({ ...source, fromMs: source.fromMs - (source.fromMs % stepMs) }, query, stepSeconds),
+  const [series, { totals }] = await Promise.all([
+    ruleSteps({ ...source, fromMs: source.fromMs - (source.fromMs % stepMs) }, query, stepSeconds, sinceMs),
     spanTotals({ ...source, fromMs: end * 1000 - stepMs, toMs: end * 1000 }, query),
   ]);
   const lastValues = new Map(totals.map(({ labels, value }) => [seriesName(labels), value]));
@@ -50,7 +53,7 @@ async function spanSeries(source: Source, query: string, stepSeconds: number): P
   });
 }
 
-async function loadSeries(source: Source, { rule, seriesLabels }: ValueChoice, query: string, step: number) {
+async function loadSeries(source: Source, { rule, seriesLabels, sinceMs }: ValueChoice, query: string, step: number) {
   const start = Math.ceil(source.fromMs / 1000);
   const end = Math.max(start, Math.floor(source.toMs / 1000));
   const read = async (text: string) => {
@@ -59,7 +62,7 @@ async function loadSeries(source: Source, { rule, seriesLabels }: ValueChoice, q
     return seriesOfMatrix((await source.get<{ data: { result: Matrix } }>(path, params)).data.result);
   };
   let series: Series[];
-  if (rule?.language === 'traceql') series = await spanSeries(source, query, step);
+  if (rule?.language === 'traceql') series = await spanSeries(source, query, step, sinceMs);
   else if (isConstant(query)) series = await read(query);
   else
     series = await read(narrowedTo(query, seriesLabels)).catch((error: Error) => {
@@ -84,8 +87,9 @@ function closestSeries(series: readonly Series[], wanted: Labels): Series[] {
 }
 
 /** The conditions of the alert's rule that have values in the source's range. */
-export async function loadAlertValues(source: Source, alert: ValueChoice): Promise<AlertValues[]> {
+export async function loadAlertValues(viewed: Source, alert: ValueChoice): Promise<AlertValues[]> {
   if (!alert.rule) return [];
+  const source = asOwner(viewed, alert.rule.owner);
   const { language, query, range = 300 } = alert.rule;
   const stepSeconds = language === 'traceql' ? range : fittedStep(source, stepsMax);
   const load = async (condition: Condition): Promise<AlertValues> => {

@@ -120,8 +120,8 @@ export function countedLines(query: string, labels: Labels): { query: string; wi
   return { query: [lines.trim(), ...filters].join(' | '), windowMs: quantityOf(range?.[1] ?? '').value * 1000 || 0 };
 }
 
-/** A label has lost the type of its field. */
-function spanFilter(field: string, value: string): string {
+/** The condition that a field has a label's value. A label has lost the type of its field. */
+export function spanFilter(field: string, value: string): string {
   const isKeyword = /^(span:)?(status|kind)$/.test(field) && /^[a-z]+$/.test(value);
   if (isKeyword) return `${field} = ${value}`;
   const mayBeTyped = field.includes('.') && /^(-?\d{1,18}(\.\d+)?|true|false|nil)$/.test(value);

@@ -3,11 +3,14 @@ import { quantityOf } from '../pasted.ts';
 import { sqlName } from '../queries.ts';
 import { isNumeric, type SqlAnswer } from '../sql-answer.ts';
 import { expressionOf, type RuleLanguage, type RuleQuery, readExpression, subquery } from './rule-expression.ts';
+import { defaultSummary, type Measure, titleOfDefault } from './rule-summary.ts';
 
 export const languageNames = { promql: 'PromQL', logql: 'LogQL', traceql: 'TraceQL', sql: 'SQL' } as const;
 
-export interface RuleDraft extends RuleQuery {
+export interface RuleDraft extends RuleQuery, Measure {
   readonly forSeconds: number;
+  /** How long an alert keeps firing after its condition has ended, so that a value near the threshold doesn't flap. */
+  readonly keepSeconds: number;
   readonly intervalSeconds: number;
   readonly name: string;
   readonly severity: string;
@@ -24,23 +27,21 @@ export interface WrittenRule {
   readonly language: RuleLanguage;
   readonly range?: string | undefined;
   readonly for?: string;
+  readonly keep_firing_for?: string | undefined;
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** The summary of a rule whose author has typed none. */
-export function defaultSummary({ condition }: Pick<RuleQuery, 'condition'>): string {
-  const value = 'The value is {{ $value | humanize }}';
-  if (!condition || !Number.isFinite(condition.threshold)) return value;
-  return `${value}, ${condition.operator === '<' ? 'below' : 'above'} the threshold of ${condition.threshold}`;
-}
+const secondsOf = (duration = '0s'): number => Math.ceil(quantityOf(duration).value);
 
 /** The draft as a rule. It keeps the fields, labels and annotations of an `earlier` rule that the form doesn't have. */
 export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRule {
-  const { name, language, severity } = draft;
+  const { name, language, severity, unit, keepSeconds } = draft;
   const { severity: _, ...earlierLabels } = earlier?.labels ?? {};
   const labels = { ...(draft.labels ?? earlierLabels) };
-  const { summary: __, runbook_url: earlierRunbook, ...annotations } = earlier?.annotations ?? {};
+  const { summary: __, runbook_url: earlierRunbook, ...others } = earlier?.annotations ?? {};
+  const annotations: Record<string, string> = { ...others, ...(unit && { unit }) };
+  if (!unit) delete annotations.unit;
   const runbook = draft.runbook ?? earlierRunbook;
   const summary = draft.summary || (annotations.description ? '' : defaultSummary(draft));
   if (severity) labels.severity = severity;
@@ -51,6 +52,7 @@ export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRul
     language,
     range: language === 'traceql' ? `${draft.rangeSeconds}s` : undefined,
     for: `${draft.forSeconds}s`,
+    ...(keepSeconds !== secondsOf(earlier?.keep_firing_for) && { keep_firing_for: `${keepSeconds}s` }),
     labels: Object.keys(labels).length > 0 ? labels : undefined,
     annotations: { ...(summary && { summary }), ...annotations, ...(runbook && { runbook_url: runbook }) },
   };
@@ -65,15 +67,16 @@ export const groupOfDraft = (draft: RuleDraft) => ({
 
 /** `times` are as the server has read them. */
 export function draftOfRule(rule: WrittenRule, times: Pick<RuleDraft, 'forSeconds' | 'intervalSeconds'>): RuleDraft {
-  const rangeSeconds = Math.ceil(quantityOf(rule.range ?? '5m').value);
+  const rangeSeconds = secondsOf(rule.range ?? '5m');
   const { severity = '', ...labels } = rule.labels ?? {};
   const query = readExpression(rule.language, rule.expr.trim(), rangeSeconds);
-  const { summary = '' } = rule.annotations ?? {};
+  const { summary = '', unit } = rule.annotations ?? {};
+  const title = titleOfDefault(summary, { ...query, unit });
   return {
     ...query,
     // The default follows a change of the threshold.
-    summary: summary === defaultSummary(query) ? '' : summary,
-    ...{ name: rule.alert ?? '', ...times },
+    summary: title === undefined ? summary : '',
+    ...{ name: rule.alert ?? '', title, unit, keepSeconds: secondsOf(rule.keep_firing_for), ...times },
     ...{ severity, labels, runbook: rule.annotations?.runbook_url ?? '' },
   };
 }

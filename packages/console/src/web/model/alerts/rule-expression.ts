@@ -13,6 +13,8 @@ export interface RuleQuery {
   readonly rangeSeconds: number;
   /** For the operator `<`: how long a series that has stopped counts as 0. With 0, it doesn't count. */
   readonly stoppedSeconds: number;
+  /** For TraceQL: whether spans count at their end, unless the query has its own hint `time`. */
+  readonly countsAtEnd?: boolean | undefined;
 }
 
 /** The choices for `stoppedSeconds`. The first is the default. */
@@ -63,21 +65,49 @@ const hintsPattern = /\s*\bwith\s*\(([^()]*)\)$/;
 
 const hasOwnLookback = (query: string): boolean => /\blookback\s*=/.test(hintsPattern.exec(query)?.[1] ?? '');
 
+const endHint = 'time="end"';
+
+/**
+ * A span arrives when it ends, so a rule that counts it at its start misses slow requests. This adds the hint that counts
+ * it at its end, unless the query has chosen a time.
+ */
+export function countedAtEnd(query: string): string {
+  const trimmed = query.trimEnd();
+  const own = /\bwith\s*\([^()]*\)$/.exec(withoutStrings(trimmed));
+  // Only a comment needs the line break, and not a URL in a string.
+  const mayEndInComment = /\/\/.*$/.test(trimmed.replace(/"(?:\\.|[^"\\\n])*"/g, ''));
+  if (!own) return `${trimmed}${mayEndInComment ? '\n' : ' '}with(${endHint})`;
+  return /\btime\s*=/.test(own[0]) ? query : trimmed.replace(/(\bwith\s*\([^()]*)(\)[^()]*)$/, `$1, ${endHint}$2`);
+}
+
+/** Removes the hint of `countedAtEnd`. */
+export function countedAtStart(query: string): string {
+  const own = hintsPattern.exec(query.trimEnd());
+  const hints = own?.[1]?.split(',').map((hint) => hint.trim()) ?? [];
+  if (!own || !hints.includes(endHint)) return query;
+  const others = hints.filter((hint) => hint !== endHint);
+  return others.length > 0
+    ? `${ended(query.slice(0, own.index))} with(${others.join(', ')})`
+    : query.slice(0, own.index);
+}
+
 /** In TraceQL, a comparison stands before the hints. */
-function spanValues(query: string, lookbackSeconds: number, comparison: string): string {
+function spanValues(rule: RuleQuery, comparison: string): string {
+  const [{ query }, lookbackSeconds] = [rule, lookbackOf(rule)];
   const own = hintsPattern.exec(query);
   const hints = [own?.[1], lookbackSeconds > 0 && !hasOwnLookback(query) && `lookback=${lookbackSeconds}s`].filter(
     Boolean,
   );
-  return `${ended(query.slice(0, own?.index))}${comparison}${hints.length > 0 ? ` with(${hints.join(', ')})` : ''}`;
+  const values = `${ended(query.slice(0, own?.index))}${comparison}${hints.length > 0 ? ` with(${hints.join(', ')})` : ''}`;
+  return rule.countsAtEnd ? countedAtEnd(values) : values;
 }
 
 /** The query for the values that are compared with the threshold. */
 export function valuesOf(rule: RuleQuery): string {
   const seconds = lookbackOf(rule);
   if (rule.language === 'sql') return sqlValues(rule, seconds);
-  if (seconds === 0) return rule.query;
-  return rule.language === 'traceql' ? spanValues(rule.query, seconds, '') : seriesWithZeros(rule, seconds);
+  if (rule.language === 'traceql') return seconds > 0 || rule.countsAtEnd ? spanValues(rule, '') : rule.query;
+  return seconds === 0 ? rule.query : seriesWithZeros(rule, seconds);
 }
 
 /** Says which stopped series of a query can't count as 0, if there are such. */
@@ -92,10 +122,10 @@ export function stoppedLimit({ language, query, stoppedSeconds }: RuleQuery): st
 }
 
 export function expressionOf(rule: RuleQuery): string {
-  const { language, query, condition } = rule;
+  const { language, condition } = rule;
   if (!condition) return valuesOf(rule);
   const comparison = ` ${condition.operator} ${condition.threshold}`;
-  if (language === 'traceql') return spanValues(query, lookbackOf(rule), comparison);
+  if (language === 'traceql') return spanValues(rule, comparison);
   if (language === 'sql') return `SELECT * FROM ${subquery(valuesOf(rule))} WHERE value${comparison}`;
   return `(${ended(valuesOf(rule))})${comparison}`;
 }
@@ -123,8 +153,10 @@ export function readExpression(language: RuleLanguage, expression: string, given
   const candidates = queryPlaces[language].flatMap((place) => {
     const [, text, hints = ''] = place.exec(expression) ?? [];
     if (text === undefined) return [];
-    const query = asTyped(text.trim()) + hints.replace(/(, )?lookback=\d+s\)$/, ')').replace(' with()', '');
-    return stoppedChoices.map((stoppedSeconds) => ({ ...whole, query, condition, stoppedSeconds }));
+    const added = /(?:(?:, )?(?:lookback=\d+s|time="end"))+\)$/;
+    const query = asTyped(text.trim()) + hints.replace(added, ')').replace(' with()', '');
+    const countsAtEnd = hints.includes(endHint) || undefined;
+    return stoppedChoices.map((stoppedSeconds) => ({ ...whole, query, condition, stoppedSeconds, countsAtEnd }));
   });
   return (
     [...candidates, { ...whole, query: asTyped(expression) }].find((one) => expressionOf(one) === expression) ?? whole

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { historyQuery, periodsOfEpisodes, periodsOfSeries } from './alert-periods.ts';
 import { draftOfRule, type RuleDraft, ruleOfDraft, sqlForRule } from './rule-draft.ts';
-import { expressionOf, readExpression, stoppedLimit } from './rule-expression.ts';
+import { countedAtEnd, expressionOf, readExpression, stoppedLimit } from './rule-expression.ts';
 
 const draft = { condition: { operator: '>', threshold: 5 }, rangeSeconds: 60, stoppedSeconds: 86_400 } as RuleDraft;
 
@@ -49,6 +49,24 @@ it.each([
   for (const one of [draft, below, { ...below, stoppedSeconds: 0 }]) {
     const rule = { ...one, language, query };
     expect(readExpression(language, expressionOf(rule), 60)).toEqual(rule);
+  }
+});
+
+it.each([
+  ['{} | rate() > 1', '{} | rate() > 1 with(time="end")'],
+  ['{ .url = "http://a" } | rate()\n', '{ .url = "http://a" } | rate() with(time="end")'],
+  ['{} | rate() // with(a=1)', '{} | rate() // with(a=1)\nwith(time="end")'],
+  ['{} | rate() < 1 with(lookback=60s) // note', '{} | rate() < 1 with(lookback=60s, time="end") // note'],
+  ['{} | rate() with(time="start")', '{} | rate() with(time="start")'],
+])('counts the spans of %j at their end', (query, expected) => {
+  expect([countedAtEnd(query), countedAtEnd(expected)]).toEqual([expected, expected]);
+});
+
+it.each(['{} | rate()', '{} | rate() with(exemplars=1)'])('reads back %s, counted at the end', (query) => {
+  for (const one of [draft, below]) {
+    const rule = { ...one, language: 'traceql', query, countsAtEnd: true } as const;
+    expect(expressionOf(rule)).toMatch(/time="end"\)$/);
+    expect(readExpression('traceql', expressionOf(rule), 60)).toEqual(rule);
   }
 });
 

@@ -1,4 +1,5 @@
 // From the labels of a series or an alert to the log lines and spans of the same pod, service, host or namespace.
+import { parseSearch } from '@signaldb/logql/search';
 import { allLogs, literalPattern, matcher, quote } from '../queries.ts';
 import type { Labels } from '../series.ts';
 
@@ -27,11 +28,37 @@ const serviceLabels = ['service_name', 'resource.service.name', 'service', 'serv
 
 /** The labels to which a query gives one value. An aggregation drops them, but they still describe its series. */
 export function fixedLabels(query: string): Labels {
-  const matchers = [...query.slice(0, 10_000).matchAll(/([\w.]{1,100})\s?=\s?(?:"([^"\\]+)"|~\s?"([\w/-]+)")/g)];
+  const withoutHints = query.slice(0, 10_000).replace(/\bwith\s?\([^()]{0,200}\)\s*$/, '');
+  const matchers = [...withoutHints.matchAll(/([\w.]{1,100})\s?=\s?(?:"([^"\\]+)"|~\s?"([\w/-]+)")/g)];
   const byName = [...Map.groupBy(matchers, ([, name]) => name!)].map(
     ([name, all]) => [name, new Set(all.map(([, , a, b]) => a ?? b))] as const,
   );
   return Object.fromEntries(byName.flatMap(([name, values]) => (values.size === 1 ? [[name, [...values][0]!]] : [])));
+}
+
+const string = String.raw`"(?:\\["\\nrt]|[^"\\\p{Cc}])*"`;
+const serviceOrSearch = new RegExp(
+  String.raw`(?<![\w.])(?:resource\.service\.name|service_name)\s*=\s*(${string})|\|\s*search\s*(?:(${string})|\x60([^\x60]*)\x60)`,
+  'gu',
+);
+
+/** The services that a log search requires, as in `service:web level:error`. */
+function searchedServices(text: string): string[] {
+  const search = parseSearch(text);
+  return (search.type === 'and' ? search.parts : [search]).flatMap((part) => {
+    const field = part.type === 'term' ? part.field : undefined;
+    return field && /^service([._]name)?(:|==)[^*]+$/.test(field.name + field.operator + field.value)
+      ? field.value
+      : [];
+  });
+}
+
+/** The service that a query selects by its name, if it selects exactly one. */
+export function fixedService(query: string): string | undefined {
+  const names = [...query.slice(0, 10_000).matchAll(serviceOrSearch)].flatMap(([, name, search, raw]): string[] =>
+    name ? [JSON.parse(name)] : searchedServices(search ? JSON.parse(search) : raw),
+  );
+  return new Set(names).size === 1 ? names[0] : undefined;
 }
 
 const firstOf = (labels: Labels, names: readonly string[]) => names.map((name) => labels[name]).find(Boolean);
@@ -87,7 +114,8 @@ const exporter = /kube-state-metrics|kubelet|cadvisor|node[-_]exporter/;
 
 /** An alert's labels and those that its query fixes, with the names that log lines have. */
 export function subjectLabels(alertLabels: Labels, query: string): Labels {
-  const pairs = Object.entries({ ...fixedLabels(query), ...alertLabels })
+  const service = fixedService(query);
+  const pairs = Object.entries({ ...fixedLabels(query), ...(service && { service_name: service }), ...alertLabels })
     .map(([name, value]) => [name.replaceAll('.', '_').replace(/^(resource)?_(?!_)/, ''), value] as const)
     .filter(([, value]) => !exporter.test(value) || /\bup\b/.test(query));
   const labels = Object.fromEntries(pairs);
@@ -101,6 +129,27 @@ export function subjectLabels(alertLabels: Labels, query: string): Labels {
     'sloth_service',
   ]);
   return workload ? { ...labels, service_name: workload } : labels;
+}
+
+const notOfRequests = new Set([
+  ...[podLabels, hostLabels, serviceLabels, surroundings.flatMap(({ labels }) => labels)].flat(),
+  ...['alertname', 'severity', 'signaldb_team', 'objective', 'le', 'quantile', 'p', '__name__'],
+]);
+
+/** In a ratio such as `x{code="200"} / x{…}`, a label of one side doesn't describe the requests that are at fault. */
+function isOfAllSelectors(query: string, name: string): boolean {
+  const selectors = query.slice(0, 10_000).match(/\{[^{}]*\}/g) ?? [];
+  const having = selectors.filter((selector) => name in subjectLabels({}, selector));
+  return having.length === 0 || having.length === selectors.length;
+}
+
+/** Those of `subjectLabels` that may say which requests an alert is about, such as `http_route`. */
+export function requestLabels(alertLabels: Labels, query: string): [name: string, value: string][] {
+  const own = subjectLabels(alertLabels, '');
+  return Object.entries(subjectLabels(alertLabels, query)).filter(([name, value]) => {
+    const isSuccess = /code|status/.test(name) && /^[23]\d\d$/.test(value);
+    return value !== '' && !notOfRequests.has(name) && (name in own || (!isSuccess && isOfAllSelectors(query, name)));
+  });
 }
 
 /** The pod, the service, the host and the namespace, as far as the labels name them. */

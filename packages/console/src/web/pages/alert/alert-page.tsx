@@ -1,10 +1,11 @@
 // The page of one alert, to which its notifications link. Each part loads by itself, so that a slow one hides no other.
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { loadAlertChanges } from '../../analysis/alert/causes.ts';
 import { aroundStart, loadAlertEvents } from '../../analysis/alert/events.ts';
-import { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
+import { loadAlertLines, subjectsOf } from '../../analysis/alert/examples.ts';
 import { type FoundAlert, findAlert, loadFirings, periodOfAlert } from '../../analysis/alert/find-alert.ts';
+import { loadAlertDifferences, loadAlertTraces } from '../../analysis/alert/traces.ts';
 import { faultPeriod, loadAlertValues } from '../../analysis/alert/values.ts';
-import { loadChangedServices } from '../../analysis/change-ranking.ts';
 import type { Period } from '../../analysis/samples.ts';
 import { wholeSourceOf } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -14,8 +15,9 @@ import type { ChartEvent } from '../../ui/chart.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 import { refreshMs } from '../alerts/rule-parts.tsx';
 import { Values } from '../alerts/values.tsx';
+import { Objectives } from '../objectives/objectives.tsx';
 import { ChangesPanel } from '../start/changes.tsx';
-import { Events, Firings, Lines, Traces } from './evidence.tsx';
+import { Differences, Events, Firings, Lines, Traces } from './evidence.tsx';
 import { Details, Heading } from './heading.tsx';
 
 const sourceIn = (period: Period, signal: AbortSignal) => ({ ...wholeSourceOf(signal), ...period });
@@ -71,28 +73,42 @@ function Alert({ alert }: { alert: FoundAlert }) {
   const afterValues = { after: values };
   const lines = useLoad((signal) => loadAlertLines(sourceIn(fault, signal), alert), inputs, afterValues);
   const traces = useLoad((signal) => loadAlertTraces(sourceIn(fault, signal), alert), inputs, afterValues);
-  const changes = useLoad(
-    (signal) => loadChangedServices(sourceIn(around, signal), { reachesBack: false }),
-    inputs,
-    afterValues,
-  );
+  const changes = useLoad((signal) => loadAlertChanges(sourceIn(around, signal), alert), inputs, afterValues);
   const suspect = changes.data?.services[0]?.service ?? lines.data?.lines[0]?.labels.service_name;
-  const events = useLoad((signal) => loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, suspect), inputs, {
+  const loadEvents = (signal: AbortSignal, of?: string) =>
+    loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, of);
+  // The alert's own events don't wait for the changes, which may add those of another service.
+  const ownEvents = useLoad((signal) => loadEvents(signal), inputs, afterValues);
+  const isOther = suspect !== undefined && !subjectsOf(alert).some((one) => one.service === suspect);
+  const allEvents = useLoad(async (signal) => (isOther ? loadEvents(signal, suspect) : undefined), [inputs, suspect], {
     after: { isLoading: changes.isLoading || lines.isLoading },
   });
+  const events = {
+    ...ownEvents,
+    data: allEvents.data ?? ownEvents.data,
+    isLoading: ownEvents.isLoading || allEvents.isLoading,
+  };
+  const differences = useLoad(
+    (signal) => loadAlertDifferences(sourceIn(fault, signal), alert, traces.data ?? null),
+    inputs,
+    { after: traces },
+  );
   const firings = useLoad((signal) => loadFirings(wholeSourceOf(signal), alert, nowMs), inputs, afterValues);
+  const { objective, service_name: service } = alert.labels;
   const marked: ChartEvent[] = events.data?.events.filter(({ kind }) => ['deployment', 'version'].includes(kind)) ?? [];
   if (alert.sinceMs) marked.push({ timeMs: alert.sinceMs, text: 'The alert began', color: errorColor });
   return (
     <>
       <Heading alert={alert} firings={firings.data ?? []} />
+      <ChangesPanel load={changes} period={around} />
+      <Differences load={differences} />
       <div class="columns two">
-        <Values rule={alert.rule} load={hasRange ? inRange : values} events={marked} />
         <Events alert={alert} faultMs={fault.fromMs} load={events} />
+        <Values rule={alert.rule} load={hasRange ? inRange : values} events={marked} />
         <Lines load={lines} />
         <Traces load={traces} />
       </div>
-      <ChangesPanel load={changes} period={around} />
+      {objective && service && <Objectives service={service} name={objective} />}
       <div class="columns two">
         <Firings alert={alert} load={firings} />
         <Details alert={alert} />

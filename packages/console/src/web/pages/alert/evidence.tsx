@@ -1,16 +1,17 @@
 // The lists on an alert's page.
 import { type AlertEvent, lineLink, type loadAlertEvents } from '../../analysis/alert/events.ts';
-import type { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
+import type { loadAlertLines } from '../../analysis/alert/examples.ts';
 import { type Firing, type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
+import type { loadAlertDifferences, loadAlertTraces } from '../../analysis/alert/traces.ts';
 import { alertParams } from '../../analysis/alerts.ts';
 import type { Period } from '../../analysis/samples.ts';
 import type { Load } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
-import { formatElapsed, formatMs } from '../../model/format.ts';
+import { formatElapsed, formatMs, formatShare } from '../../model/format.ts';
 import { Entry } from '../../ui/entry.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
-import { Loaded, Warnings } from '../../ui/states.tsx';
+import { Loaded, Notice, Warnings } from '../../ui/states.tsx';
 
 type LoadOf<Loader extends (...inputs: never[]) => unknown> = Load<Awaited<ReturnType<Loader>>>;
 
@@ -18,11 +19,13 @@ const firingsMax = 5;
 const kindNames: Readonly<Record<AlertEvent['kind'], string>> = {
   deployment: 'deployment',
   version: 'new version',
+  exception: 'new exception',
   kubernetes: 'Kubernetes',
   message: 'new log message',
-  alert: 'other alert',
+  alert: 'other alerts',
 };
 
+const isAlert = ({ kind }: AlertEvent) => kind === 'alert';
 const rangeOf = ({ fromMs, toMs }: Period) => ({ from: fromMs, to: toMs });
 const None = ({ children }: { children: string }) => <p class="padded muted">{children}</p>;
 
@@ -51,8 +54,20 @@ export function Events(props: { alert: FoundAlert; faultMs: number; load: LoadOf
         {({ events, notes }) => (
           <>
             <Warnings texts={notes} />
-            {events.length === 0 && <None>No deployment, Kubernetes event or new log message was found.</None>}
-            {[...events, ...starts].sort((a, b) => a.timeMs - b.timeMs).map(entryOf)}
+            {events.every(isAlert) && <None>No deployment, Kubernetes event or new log message was found.</None>}
+            {[...events.filter((event) => !isAlert(event)), ...starts].sort((a, b) => a.timeMs - b.timeMs).map(entryOf)}
+            {events.some(isAlert) && (
+              <p class="entry">
+                <span class="row wrap">
+                  <Badge>{kindNames.alert}</Badge>
+                  {events.filter(isAlert).map(({ text, link }) => (
+                    <a key={text} href={link && linkTo(...link)}>
+                      {text}
+                    </a>
+                  ))}
+                </span>
+              </p>
+            )}
           </>
         )}
       </Loaded>
@@ -102,6 +117,24 @@ export function Traces({ load }: { load: LoadOf<typeof loadAlertTraces> }) {
           )) ?? <None>None were found for this alert's labels.</None>
         }
       </Loaded>
+    </Panel>
+  );
+}
+
+/** The attribute values that stand out most. Without any, it takes no space. */
+export function Differences({ load: { data, error } }: { load: LoadOf<typeof loadAlertDifferences> }) {
+  if (error) return <Notice>The requests could not be compared: {error}</Notice>;
+  if (!data?.differences.length) return null;
+  const { spans, condition, period, name, isSampled, differences } = data;
+  const href = linkTo('traces', { q: spans, show: 'differences', select: condition, ...rangeOf(period) });
+  return (
+    <Panel title="What is different?" note={`${name} with ${condition}${isSampled ? ', from a sample' : ''}`}>
+      {differences.map(({ attribute, value, selectedShare, otherShare, isBound }) => (
+        <Entry key={attribute + value} href={href} text={`${attribute} = ${value}`}>
+          {formatShare(selectedShare)} of these spans, and {isBound && 'at most '}
+          {formatShare(otherShare)} of the others
+        </Entry>
+      ))}
     </Panel>
   );
 }

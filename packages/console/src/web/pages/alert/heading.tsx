@@ -53,6 +53,11 @@ export function Heading({ alert, firings }: { alert: FoundAlert; firings: readon
         <div class="row wrap actions">
           <ExternalLink url={annotations.runbook_url ?? annotations.runbook}>Runbook</ExternalLink>
           <ExternalLink url={annotations.dashboard_url ?? annotations.dashboard}>Dashboard</ExternalLink>
+          {labels.alertname === 'SignalDBFlood' && (
+            <a class="button" href={linkTo('usage')}>
+              Usage
+            </a>
+          )}
           {service && (
             <a class="button" href={linkTo('service', { name: service, ...shownRange() })}>
               Service
@@ -84,7 +89,9 @@ export function Heading({ alert, firings }: { alert: FoundAlert; firings: readon
 /** The rule's query, and the annotations that the heading lacks. */
 export function Details({ alert }: { alert: FoundAlert }) {
   const { rule, annotations } = alert;
-  const others = Object.entries(annotations).filter(([name, text]) => name !== 'trace_url' && text !== reasonOf(alert));
+  const others = Object.entries(annotations).filter(
+    ([name, text]) => !['trace_url', 'unit'].includes(name) && text !== reasonOf(alert),
+  );
   return (
     <Panel
       title="Details"

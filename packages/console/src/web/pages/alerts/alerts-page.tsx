@@ -15,6 +15,7 @@ import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
 import { NoReceivers } from './audience.tsx';
 import { DeliveryBadges, deliveryText, useDeliveries } from './deliveries.tsx';
 import { NewRule } from './new-rule.tsx';
+import { OutdatedRules } from './outdated-rules.tsx';
 import { RuleDetails } from './rule-details.tsx';
 import {
   alertLink,
@@ -67,8 +68,8 @@ const ruleColumns: Column<Rule>[] = [
   { title: 'Language', cell: ({ language }) => languageNames[language] },
   {
     title: 'Health',
-    cell: ({ health, lastError = 'failing' }) =>
-      health === 'err' ? clipped(lastError, 'bad-text') : <Badge>{health}</Badge>,
+    cell: ({ health, waitingFor, lastError = 'failing' }) =>
+      health === 'err' ? clipped(lastError, 'bad-text') : <Badge>{waitingFor ? 'waiting' : health}</Badge>,
   },
   { title: 'Evaluated', isNumber: true, cell: ({ lastEvaluation }) => ageText(lastEvaluation) },
 ];
@@ -153,6 +154,7 @@ function Overview() {
             <>
               <Warnings texts={[...warnings, ...deliveries.problems]} />
               <NoReceivers />
+              <OutdatedRules rules={rules} />
               <Panel title="Alerts" note={`${firing} firing, ${alerts.length - firing} pending`} class="bounded">
                 {alerts.length > 0 && <DataTable label="Alerts" wraps columns={alertColumns} rows={shownAlerts} />}
                 {alerts.length + warnings.length === 0 && <Notice tone="good">No alert is pending or firing.</Notice>}

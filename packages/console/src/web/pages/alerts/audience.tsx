@@ -26,7 +26,10 @@ export function NoReceivers() {
 export function Audience({ name, labels, owner }: { name: string; labels: Labels; owner: string | undefined }) {
   const found = useReceivers();
   if (!found) return null;
+  const isForPeople = labels.severity !== 'none';
   const saved = found.receivers.flatMap((receiver) => {
+    const isExplicit = receiver.matchers.some((one) => one.isEqual && ['alertname', 'severity'].includes(one.name));
+    if (!isForPeople && !isExplicit) return [];
     const open = openMatchers(receiver.matchers, {
       ...labels,
       alertname: name,
@@ -39,7 +42,8 @@ export function Audience({ name, labels, owner }: { name: string; labels: Labels
     ];
     return [{ name: receiver.name, condition: conditions.filter(Boolean).join(' and ') }];
   });
-  const all = [...found.configured.map((one) => ({ name: one, condition: '' })), ...saved];
+  const configured = found.configured.filter((one) => isForPeople || one === 'Alertmanager');
+  const all = [...configured.map((one) => ({ name: one, condition: '' })), ...saved];
   if (all.length === 0) return <Nobody when="this rule fires" />;
   const texts = all.map((one) => (one.condition ? `${one.name}, only if the alert ${one.condition}` : one.name));
   return <Notice tone={all.every(({ condition }) => condition) ? 'warn' : 'good'}>Notifies {texts.join('; ')}.</Notice>;

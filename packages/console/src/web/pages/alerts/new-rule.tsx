@@ -1,11 +1,12 @@
 // "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
 import { expandMacros } from '@signaldb/dashboards/macros';
 import { useMemo, useState } from 'preact/hooks';
+import { ruleSteps } from '../../analysis/alert/rule-steps.ts';
 import { defaultOwner } from '../../client/http.ts';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import { previewRule, type Rule, type RulePlace } from '../../client/rules.ts';
-import { spanMetrics } from '../../client/tempo.ts';
+import { sourceOf } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
@@ -17,8 +18,11 @@ import {
   stoppedLimit,
   valuesOf,
 } from '../../model/alerts/rule-expression.ts';
+import { serviceLabel } from '../../model/alerts/rule-summary.ts';
+import { formatIn, thresholdIn, typedUnit, unitOfRuleQuery } from '../../model/alerts/units.ts';
 import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
 import { quantityOf } from '../../model/pasted.ts';
+import { withoutStrings } from '../../model/queries.ts';
 import { colorAt, errorColor, type Series, seriesName } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
@@ -47,12 +51,19 @@ export function editLink({ group, name, twin }: Rule, draft: RuleDraft): string 
   const { language, query, condition, summary, severity } = draft;
   return linkTo('alerts/new', {
     ...{ namespace: group.file, group: group.name, name, twin: twin || '', owner: group.owner, summary, severity },
-    ...{ labels: String(new URLSearchParams(draft.labels)), runbook: draft.runbook },
+    ...{
+      labels: String(new URLSearchParams(draft.labels)),
+      labelled: serviceLabel(draft),
+      runbook: draft.runbook,
+      title: draft.title,
+      unit: draft.unit,
+    },
     ...{ language, q: query, op: condition?.operator ?? 'any', threshold: condition?.threshold },
     ...{
       range: draft.rangeSeconds,
       stopped: draft.stoppedSeconds,
       for: draft.forSeconds,
+      keep: draft.keepSeconds,
       interval: draft.intervalSeconds,
     },
   });
@@ -64,6 +75,12 @@ const editedPlace = (): RulePlace | undefined =>
     ? { namespace: param('namespace'), group: param('group'), name: param('name'), twin: Number(param('twin')) }
     : undefined;
 
+/** A query without its conditions. While this stays the same, so do the title and the unit of its chart. */
+const shapeOf = (query: string) => withoutStrings(query).replace(/\{[^}]*\}|\[[^\]]*\]|\bby\s*\([^)]*\)|\s/g, '');
+
+const measureOf = (query: string) =>
+  shapeOf(query) === shapeOf(param('q')) ? { title: param('title'), unit: param('unit') } : { title: '', unit: '' };
+
 /** `problem` says what is missing for a preview. */
 function readDraft(texts = { q: param('q'), op: param('op'), threshold: param('threshold') }): {
   draft: RuleDraft;
@@ -71,7 +88,10 @@ function readDraft(texts = { q: param('q'), op: param('op'), threshold: param('t
 } {
   const language = Object.hasOwn(languageNames, param('language')) ? (param('language') as RuleLanguage) : 'promql';
   const operator = operators.find(([one]) => one === texts.op)?.[0] ?? '>';
-  const { value: threshold, operator: typed } = quantityOf(texts.threshold);
+  const typed = quantityOf(texts.threshold).operator;
+  const measure = measureOf(texts.q);
+  const unit = measure.unit || typedUnit(texts.threshold) || unitOfRuleQuery(language, texts.q);
+  const threshold = thresholdIn(unit, texts.threshold);
   const draft: RuleDraft = {
     language,
     query: language === 'sql' ? texts.q.trim() : expandMacros(texts.q.trim(), fixedWindows),
@@ -79,6 +99,9 @@ function readDraft(texts = { q: param('q'), op: param('op'), threshold: param('t
     rangeSeconds: secondsIn('range', Math.max(60, view.range.stepSeconds)),
     stoppedSeconds: stoppedChoices.find((one) => String(one) === param('stopped')) ?? stoppedChoices[0],
     forSeconds: secondsIn('for', 60),
+    countsAtEnd: true,
+    keepSeconds: secondsIn('keep', 300),
+    ...{ title: measure.title, unit },
     intervalSeconds: secondsIn('interval', 60),
     name: 'preview',
     severity: '',
@@ -96,11 +119,12 @@ export function NewRule() {
   const { language } = draft;
   const [query, setQuery] = useDraft(draft.query);
   const [threshold, setThreshold] = useDraft(param('threshold'));
-  const typed = quantityOf(threshold);
   // A pasted `>` or `<` chooses the condition.
   const op = /^\s*([<>])(?!=)/.exec(threshold)?.[1];
   const unapplied = { q: query, threshold: op ? threshold.replace(op, '').trim() : threshold, op: op ?? param('op') };
-  const apply = (more = {}) => change({ ...unapplied, ...more });
+  const typed = readDraft(unapplied).draft.condition?.threshold;
+  const apply = (more: Readonly<Record<string, string>> = {}) =>
+    change({ ...unapplied, ...measureOf(more.q ?? query), ...more });
   const [owner, setOwner] = useState(() => defaultOwner(param('owner')));
   const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, owner, signal)), [draft, owner]);
   const duration = (label: string, name: string, value: number, choices: readonly number[]) => (
@@ -135,7 +159,7 @@ export function NewRule() {
             onRun={(q) => apply({ q })}
           />
         </div>
-        <Form class="row wrap padded condition" onSubmit={apply}>
+        <Form class="row wrap padded condition" onSubmit={() => apply()}>
           Fire if a value
           {needsRange(draft) && <> over {duration('Range', 'range', draft.rangeSeconds, [60, 300, 900, 3600])}</>}
           <Select
@@ -145,11 +169,10 @@ export function NewRule() {
             onChange={(op) => apply({ op })}
           />
           {draft.condition && <TextInput label="Threshold" value={threshold} onInput={setThreshold} />}
-          {draft.condition && Number.isFinite(typed.value) && typed.value !== Number(threshold) && (
-            <span class="muted">= {typed.value}</span>
-          )}
+          {Number.isFinite(typed) && typed !== Number(threshold) && <span class="muted">= {typed}</span>}
           for {duration('Pending time', 'for', draft.forSeconds, [0, 60, 300, 900, 3600])}
           checked every {duration('Interval', 'interval', draft.intervalSeconds, [10, 30, 60, 300])}
+          and resolve after {duration('Time until it resolves', 'keep', draft.keepSeconds, [0, 60, 300, 900, 3600])}
           <Button icon="play">Preview</Button>
         </Form>
         {draft.condition?.operator === '<' && (
@@ -187,9 +210,8 @@ function seriesOf(draft: RuleDraft, signal: AbortSignal): Promise<readonly Serie
   const query = valuesOf(draft);
   if (language === 'logql') return logSeries(query, signal);
   // In TraceQL, counts depend on the step. So the chart's step is the rule's range.
-  const found =
-    language === 'traceql' ? spanMetrics(query, signal, rangeSeconds) : metricSeries(query, linesMax, signal);
-  return found.then(({ series }) => series);
+  if (language === 'traceql') return ruleSteps(sourceOf(signal), query, rangeSeconds);
+  return metricSeries(query, linesMax, signal).then(({ series }) => series);
 }
 
 function Values({ draft }: { draft: RuleDraft }) {
@@ -211,7 +233,12 @@ function Values({ draft }: { draft: RuleDraft }) {
       <Loaded load={load}>
         {() =>
           lines.length > 0 ? (
-            <Chart label="The values and the threshold" hasLegend={false} {...{ lines, stepSeconds }} />
+            <Chart
+              label="The values and the threshold"
+              hasLegend={false}
+              format={formatIn(draft.unit ?? '')}
+              {...{ lines, stepSeconds }}
+            />
           ) : (
             <NothingFound what="series" />
           )

@@ -106,7 +106,7 @@ function ReceiverForm({ stored, onClose }: { stored: Receiver; onClose(): void }
   return (
     <Panel title={stored.id ? `Edit ${stored.name}` : 'New receiver'} note="A saved URL is never shown again">
       <Form class="" onSubmit={() => saving.run(save)}>
-        <div class="row padded">
+        <div class="row wrap padded">
           <TextInput label="Name" hint="Name, such as on-call" value={draft.name} onInput={(name) => set({ name })} />
           <Select
             label="Format"
@@ -114,6 +114,17 @@ function ReceiverForm({ stored, onClose }: { stored: Receiver; onClose(): void }
             options={Object.entries(kinds)}
             onChange={(kind) => set({ kind })}
           />
+          {draft.kind === 'webhook' && (
+            <Select
+              label="Alerts in a message"
+              value={String(draft.alertsPerMessage ?? 1)}
+              options={[...new Set([1, 100, stored.alertsPerMessage ?? 1])].map((count) => [
+                String(count),
+                count === 1 ? 'One alert in a message' : `Up to ${count} alerts in a message`,
+              ])}
+              onChange={(count) => set({ alertsPerMessage: Number(count) })}
+            />
+          )}
         </div>
         {isOperator() && (
           <div class="row padded">

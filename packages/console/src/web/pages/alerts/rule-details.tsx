@@ -25,6 +25,7 @@ import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
 import { Audience } from './audience.tsx';
 import { DeliveryBadges, useDeliveries } from './deliveries.tsx';
 import { editLink } from './new-rule.tsx';
+import { OutdatedRules } from './outdated-rules.tsx';
 import { RuleControls } from './rule-controls.tsx';
 import {
   alertLink,
@@ -57,6 +58,7 @@ export function RuleDetails() {
         return (
           <>
             <Warnings texts={[...warnings, ...(alerts.length > 0 ? deliveries.problems : [])]} />
+            <OutdatedRules rules={[rule]} />
             <Definition rule={rule} />
             {rule.type === 'alerting' && !rule.isPaused && (
               <Audience name={rule.name} labels={rule.labels} owner={rule.group.owner} />

@@ -3,7 +3,8 @@ import { alertParams } from '../../analysis/alerts.ts';
 import type { Alert, Rule } from '../../client/rules.ts';
 import { linkTo, view } from '../../client/view.ts';
 import type { AlertPeriod } from '../../model/alerts/alert-periods.ts';
-import { formatCount, formatNumber, formatSecond } from '../../model/format.ts';
+import { formatIn } from '../../model/alerts/units.ts';
+import { formatCount, formatSecond } from '../../model/format.ts';
 import type { Labels } from '../../model/series.ts';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge } from '../../ui/panel.tsx';
@@ -55,7 +56,8 @@ export const LabelList = ({ labels }: { labels: Labels }) => (
   </span>
 );
 
-export const valueText = ({ value }: Alert): string => formatNumber(Number(value.replace('Inf', 'Infinity')));
+export const valueText = ({ value, annotations }: Alert): string =>
+  formatIn(annotations.unit ?? '')(Number(value.replace('Inf', 'Infinity')));
 
 /** A row for each alert, with bars for the times of the view's range in which it was pending and firing. */
 export function Timeline({ periods }: { periods: readonly AlertPeriod[] }) {

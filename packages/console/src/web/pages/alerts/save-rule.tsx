@@ -2,7 +2,8 @@ import { useState } from 'preact/hooks';
 import { mayEdit } from '../../client/http.ts';
 import { addRule, type RulePlace, replaceRule } from '../../client/rules.ts';
 import { go, linkTo, param } from '../../client/view.ts';
-import { defaultSummary, groupOfDraft, type RuleDraft } from '../../model/alerts/rule-draft.ts';
+import { groupOfDraft, type RuleDraft } from '../../model/alerts/rule-draft.ts';
+import { serviceLabel, summaryOutline, withServiceLabel } from '../../model/alerts/rule-summary.ts';
 import { Button, CopyButton, Form, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { OwnerBadge, OwnerSelect } from '../../ui/owner-select.tsx';
 import { Panel } from '../../ui/panel.tsx';
@@ -66,15 +67,23 @@ export function Saving({
   const [severity, setSeverity] = useDraft(param('severity'));
   const [failure, setFailure] = useState('');
   const [runbook, setRunbook] = useDraft(param('runbook'));
+  const service = serviceLabel(draft);
   const [labelText, setLabelText] = useDraft(param('labels'));
-  const labels = [...new URLSearchParams(labelText)];
-  const setLabels = (next: Label[]) => setLabelText(String(new URLSearchParams(next)));
+  const [lastService, setLastService] = useState<string | undefined>(param('labelled'));
+  const [mayAdd, setMayAdd] = useState(!edited);
+  const labels = withServiceLabel([...new URLSearchParams(labelText)], { service, lastService, mayAdd });
+  const setLabels = (next: Label[]) => {
+    const hasService = (all: readonly Label[]) => all.some(([label]) => label === 'service_name');
+    setLabelText(String(new URLSearchParams(next)));
+    setLastService(service);
+    if (hasService(labels)) setMayAdd(hasService(next));
+  };
   const filled = labels
     .map(([label, value]): Label => [label.trim(), value.trim()])
     .filter((pair) => pair.some(Boolean));
   const named = {
     ...{ ...draft, name: name.trim(), summary: summary.trim(), severity },
-    labels: labelText || param('labels') ? Object.fromEntries(filled) : undefined,
+    labels: labels.length > 0 || param('labels') ? Object.fromEntries(filled) : undefined,
     runbook: runbook || param('runbook') ? runbook.trim() : undefined,
   };
   const save = () => {
@@ -101,7 +110,7 @@ export function Saving({
       <Form class="stack padded" onSubmit={save}>
         <div class="row">
           <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
-          <TextInput label="Summary" hint={`Summary: ${defaultSummary(draft)}`} value={summary} onInput={setSummary} />
+          <TextInput label="Summary" hint={`Summary: ${summaryOutline(draft)}`} value={summary} onInput={setSummary} />
           <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
         </div>
         <LabelFields labels={labels} onChange={setLabels} />

@@ -5,6 +5,7 @@ import { linkWith, view } from '../../client/view.ts';
 import { clock } from '../../model/clock.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
+import { useInView } from '../../ui/use-in-view.ts';
 import type { Board } from './board.ts';
 import type { Place } from './data/field-scope.ts';
 import { isTime } from './data/frames.ts';
@@ -161,17 +162,7 @@ function fieldNames(...input: Parameters<typeof prepare>): string[] {
 function LoadedPanel({ placed, board }: FrameProps) {
   const { panel, scope } = placed;
   const { ref, width, height } = useSize<HTMLDivElement>();
-  const [isInView, setInView] = useState(false);
-  useLayoutEffect(() => {
-    const { top, bottom } = ref.current!.getBoundingClientRect();
-    setInView(top < innerHeight && bottom > 0);
-    const observer = new IntersectionObserver((entries) => setInView(entries.at(-1)!.isIntersecting), {
-      root: ref.current!.closest('main'),
-      rootMargin: '100px',
-    });
-    observer.observe(ref.current!);
-    return () => observer.disconnect();
-  }, []);
+  const isInView = useInView(ref);
   const { data, requests, isLoading, isRunning, errors, exemplars } = usePanelData(
     panel,
     scope,

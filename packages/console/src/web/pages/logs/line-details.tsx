@@ -8,7 +8,7 @@ import { Icon } from '../../ui/icon.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
 import { columns, filterBy, toggleColumn } from './columns.ts';
 import { LinesAround } from './lines-around.tsx';
-import { messageOf } from './log-row.tsx';
+import { bodyOf } from './log-row.tsx';
 
 const tabs = [
   ['', 'Details'],
@@ -18,7 +18,7 @@ const tabs = [
 export function LineDetails({ line }: { line: LogLine }) {
   const { traceId, spanId: span } = line;
   const isLabel = (name: string) => Object.hasOwn(line.fields, name);
-  const message = messageOf(line);
+  const message = bodyOf(line);
   const filterButtons = (name: string, value: string) => (
     <>
       <Button

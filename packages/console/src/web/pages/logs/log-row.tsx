@@ -1,7 +1,8 @@
+import { labelOfField } from '@signaldb/logql/search';
 import { fieldOf } from '../../client/log-fields.ts';
 import type { LogLine } from '../../client/loki.ts';
 import { formatTime, msOfNs } from '../../model/format.ts';
-import { isObject, messageKey, splitAtWords } from '../../model/log-text.ts';
+import { isObject, messageKey, outcomeLabels, splitAtWords, withOutcome } from '../../model/log-text.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
@@ -12,24 +13,39 @@ const shownCharsMax = 2000;
 /** Members of JSON that other parts of a row show. */
 const shownElsewhere = /^@?(t|ts|time|timestamp|asctime|level|levelname|severity|(trace|span)[_.]?id)$/i;
 
+/**
+ * Loki's API has a record's attributes among those of its resource and scope. These prefixes are of the latter, or of
+ * details that would fill a row.
+ */
+const notOfRecord =
+  /^(_|(service|host|process|telemetry|os|k8s|container|cloud|faas|deployment|scope|code|thread|log|severity|observed|detected|dropped)_|otel[A-Z_]|(flags|logtag|pid|hostname)$)|stack(_?trace)?$/;
+
 const keyOfMessage = ({ text, members }: LogLine) => (isObject(text) ? messageKey(members) : undefined);
 
 /** The message of a JSON line, or else the whole line. */
-export const messageOf = (line: LogLine): string => line.members[keyOfMessage(line) ?? '']?.trimEnd() ?? line.text;
+export const bodyOf = (line: LogLine): string => line.members[keyOfMessage(line) ?? '']?.trimEnd() ?? line.text;
+
+/** The same with the line's event and exception. */
+export const messageOf = (line: LogLine): string => withOutcome(bodyOf(line), line.fields);
 
 const Marked = ({ text, words }: { text: string; words: readonly string[] }) => (
   <>{splitAtWords(text, words).map((part, i) => (i % 2 ? <mark key={i}>{part}</mark> : part))}</>
 );
 
-/** After the message come the other members of its JSON, and the labels by which the search has found it. */
+/** After the message come the labels by which the search has found it, its own attributes, and the other members of its JSON. */
 export function extrasOf(line: LogLine, columns: readonly string[], words: readonly string[]): string {
   const { members, fields } = line;
   const key = keyOfMessage(line);
   const shown = [messageOf(line), line.level, ...columns.map((name) => fieldOf(line, name))].join(' ');
   const unseen = words.filter((word) => !hasAllWords(shown, word));
   const isFound = (value: string) => unseen.some((word) => hasAllWords(value, word));
+  const taken = new Set(
+    [...columns, ...outcomeLabels, ...[line.stream, members].flatMap(Object.keys)].map(labelOfField),
+  );
+  const isOwn = (name: string) => !(taken.has(name) || notOfRecord.test(name) || shownElsewhere.test(name));
   const pairs = [
     ...Object.entries(fields).filter(([name, value]) => name !== 'observed_timestamp' && isFound(value)),
+    ...Object.entries(fields).filter(([name, value]) => !isFound(value) && isOwn(name)),
     ...Object.entries(key ? members : {}).filter(
       ([name, value]) => name !== key && !columns.includes(name) && (isFound(value) || !shownElsewhere.test(name)),
     ),

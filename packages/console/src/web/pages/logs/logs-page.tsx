@@ -2,7 +2,7 @@ import { expandMacros, timeMacros } from '@signaldb/dashboards/macros';
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { fieldOf, fieldsIn, otherLines } from '../../client/log-fields.ts';
 import { type LogPages, noPages, withMoreLines } from '../../client/log-pages.ts';
-import { type LogLine, logSeries } from '../../client/loki.ts';
+import { type LogLine, logFields, logSeries } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
@@ -10,7 +10,7 @@ import { formatOfUnit } from '../../model/format.ts';
 import { logMetricQuery } from '../../model/log-metrics.ts';
 import { logQuery, looserSearches, searchIn, searchReading, stricterSearches } from '../../model/log-search.ts';
 import { panelUnit } from '../../model/panel-units.ts';
-import { unitOfCall, withoutStrings } from '../../model/queries.ts';
+import { allLogs, unitOfCall, withoutStrings } from '../../model/queries.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, FilterChips, filters, Tabs } from '../../ui/controls.tsx';
 import { DashboardLink } from '../../ui/dashboard-link.tsx';
@@ -144,12 +144,18 @@ export function LogsPage() {
 /** Offers another reading of terms that look like fields. */
 function OtherSearches({ lines }: { lines: readonly LogLine[] }) {
   const isField = (name: string) => lines.some((line) => fieldOf(line, name));
-  const searches = lines.length === 0 ? looserSearches(param('text')) : stricterSearches(param('text'), isField);
+  const mayNameMap = lines.length === 0 && param('text').includes(':');
+  const fields = useLoad(async (signal) => (mayNameMap ? logFields(allLogs, signal) : []), [mayNameMap]).data;
+  const labels = fields?.map(({ label }) => label);
+  const searches =
+    lines.length === 0 ? looserSearches(param('text'), labels) : stricterSearches(param('text'), isField);
   if (searches.length === 0) return null;
   return (
     <div class="row wrap">
       <span class="muted">
-        {lines.length === 0 ? 'A field has to match as a whole. Try' : 'To exclude the text, try'}
+        {lines.length === 0
+          ? 'A field has to match as a whole, and NOT, AND and OR are operators. Try'
+          : 'To exclude the text, try'}
       </span>
       {searches.map((text) => (
         <button key={text} type="button" class="chip" onClick={() => change({ text })}>

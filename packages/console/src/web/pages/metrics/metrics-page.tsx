@@ -1,14 +1,15 @@
 import { isLongRange } from '@signaldb/dashboards/macros';
 import { useMemo, useState } from 'preact/hooks';
+import { chartedMetrics } from '../../analysis/metric-overview.ts';
 import { metricExemplars, metricLabelValues, metricMetadata, sampleInterval } from '../../client/prometheus.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
+import { knownUnit } from '../../model/alerts/units.ts';
 import { formatNumber, formatOfUnit } from '../../model/format.ts';
-import { isGauge, metricQuery, selectorOf } from '../../model/metric-query.ts';
+import { isGauge, metricQuery, metricsWithWords, selectorOf } from '../../model/metric-query.ts';
 import { panelUnit } from '../../model/panel-units.ts';
 import { unitOfQuery } from '../../model/promql-text.ts';
-import { hasAllWords } from '../../model/queries.ts';
 import { fittedStep } from '../../model/time-range.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, FilterChips, Form, filters, TextInput, useDraft } from '../../ui/controls.tsx';
@@ -17,9 +18,10 @@ import { ChoiceList } from '../../ui/lists.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
-import { Empty, Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
+import { Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 import { lettered, useFurtherQueries } from './further-queries.tsx';
 import { aggregations, LabelChoices } from './label-choices.tsx';
+import { MetricGrid } from './metric-grid.tsx';
 import { loadPeaks, loadSeries, seriesMax } from './query-series.ts';
 
 const exemplarsMax = 200;
@@ -28,6 +30,7 @@ const isTruncation = (warning: string) => warning.includes('truncated');
 
 export function MetricsPage() {
   const name = param('metric');
+  const listed = useNames();
   const about = useLoad(
     async (signal) => {
       if (!name) return {};
@@ -92,7 +95,7 @@ export function MetricsPage() {
   const isComplete = !(peaks.isLoading || interval.isLoading || further.load.isLoading);
   return (
     <div class="split">
-      <Names />
+      <Names {...listed} />
       <div class="stack grow">
         <Form class="toolbar" onSubmit={() => run(draft)}>
           <Editor
@@ -136,13 +139,13 @@ export function MetricsPage() {
         )}
         {peaks.error && !found.error && <Notice>Values between the steps are missing: {peaks.error}</Notice>}
         <Panel
-          title={name || 'Results'}
-          note={help}
+          title={name || (query || hasFurther ? 'Results' : 'Overview')}
+          note={name || query || hasFurther ? help : 'Counters as rates, and histograms as their 95th percentile'}
           actions={
             <>
               {marks.length > 0 && <Badge>Click a dot for its trace</Badge>}
               {type && <Badge>{type}</Badge>}
-              <AlertLink language="promql" query={sent} />
+              <AlertLink language="promql" query={sent} title={name} unit={knownUnit(unit?.unit, unit?.isPerSecond)} />
               <DashboardLink
                 language="promql"
                 query={found.data && (query === built ? query.replace(/\[120s\]/, () => '[$__rate_interval]') : query)}
@@ -171,9 +174,7 @@ export function MetricsPage() {
               )}
             </Loaded>
           ) : (
-            <Empty icon="metrics" title="Choose a metric">
-              <p>Counters are shown as rates, and histograms as percentiles.</p>
-            </Empty>
+            <Overview {...listed} />
           )}
         </Panel>
       </div>
@@ -181,19 +182,26 @@ export function MetricsPage() {
   );
 }
 
-function Names() {
+/** The names that the search above the list finds. */
+function useNames() {
   const [text, setText] = useState('');
   // A link from a target lists only its metrics, until its filters are removed.
   const target = view.params.getAll('target').filter((one) => filters().includes(one));
   const match = target.length > 0 ? `{${target.join(', ')}}` : '';
   const names = useLoad((signal) => metricLabelValues('__name__', match, signal), [match]);
-  const shown = useMemo(
-    () => names.data?.filter((name) => hasAllWords(name, text.replace(/[.-]/g, ' '))) ?? [],
-    [names.data, text],
-  );
+  const shown = useMemo(() => metricsWithWords(names.data ?? [], text), [names.data, text]);
+  return { text, setText, target, names, shown };
+}
+
+function Overview({ names, shown, target }: ReturnType<typeof useNames>) {
+  const charted = useMemo(() => chartedMetrics(shown), [shown]);
+  return <Loaded load={names}>{() => <MetricGrid names={charted} filters={target} />}</Loaded>;
+}
+
+function Names({ text, setText, target, names, shown }: ReturnType<typeof useNames>) {
   return (
     <Panel
-      title={match ? 'Metrics of the target' : 'Metrics'}
+      title={target.length > 0 ? 'Metrics of the target' : 'Metrics'}
       note={names.data && shown.length.toLocaleString('en')}
       class="side wide"
     >

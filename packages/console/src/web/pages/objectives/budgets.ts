@@ -1,8 +1,9 @@
 // Finds the objectives among a tenant's rules, and computes how much of their error budgets is left.
 import type { Source } from '../../analysis/source.ts';
+import { recorded } from '../../model/alerts/objective-series.ts';
 import { literalPattern, matcher, quote } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { type Definition, type ListedRule, recorded, teamLabel } from './objective-rules.ts';
+import { type Definition, type ListedRule, teamLabel } from './objective-rules.ts';
 
 interface ListedGroup {
   readonly name: string;
@@ -29,12 +30,15 @@ export interface Budget {
   readonly requests?: number;
   readonly failures?: number;
   readonly minutesWithData: number;
+  /** The share of the window in which the objective existed. The time before counts as good, as in its burn rates. */
+  readonly observedShare: number;
   /** The burn rate of the last hour. At 1, the budget lasts exactly as long as the window. */
   readonly burnRate: number;
 }
 
 /** 1 if no request has failed, and negative if the objective is missed. */
-export const budgetLeft = ({ target, failedShare }: Objective & Budget): number => 1 - failedShare / (1 - target);
+export const budgetLeft = ({ target, failedShare, observedShare }: Objective & Budget): number =>
+  1 - (failedShare * observedShare) / (1 - target);
 
 const slothRatio = 'slo:sli_error:ratio_rate';
 const keysOf = (isSloth: boolean) =>
@@ -96,14 +100,17 @@ async function withBudgets(source: Source, alike: readonly Objective[]): Promise
       ...one,
       failedShare: mean(one),
       isWeighted: false,
+      // Sloth's burn rates use only the time with data.
+      observedShare: 1,
       minutesWithData: 5 * periods(one),
       burnRate: lastHour(one) / (1 - one.target),
     }));
   }
-  const [requestsOf, failuresOf, minutes, burnRate] = await Promise.all([
+  const [requestsOf, failuresOf, minutes, observed, burnRate] = await Promise.all([
     lookup('sum', `sum_over_time(${recorded.requests}${selector}[${window}])`),
     lookup('sum', `sum_over_time(${recorded.failures}${selector}[${window}])`),
     lookup('sum', `count_over_time(${recorded.requests}${selector}[${window}])`),
+    lookup('sum', `count_over_time(${recorded.target}${selector}[${window}])`),
     lookup('max', recorded.burnRate('1h') + selector),
   ]);
   return alike.map((one) => {
@@ -116,6 +123,7 @@ async function withBudgets(source: Source, alike: readonly Objective[]): Promise
       failedShare: failures / requests,
       isWeighted: true,
       minutesWithData: minutes(one),
+      observedShare: Math.min(1, Math.max(minutes(one), observed(one) || 0) / (1440 * one.windowDays)),
       burnRate: burnRate(one) || (requests > 0 ? 0 : Number.NaN),
     };
   });
@@ -162,4 +170,15 @@ export function burnRateQuery({ isSloth, service, name }: Objective): string {
   const [serviceKey, nameKey] = keysOf(isSloth);
   const record = isSloth ? 'slo:current_burn_rate:ratio' : recorded.burnRate('5m');
   return `${record}{${matcher(serviceKey, service)}, ${matcher(nameKey, name)}}`;
+}
+
+/** The query for a chart of `budgetLeft`, for an objective of the console. */
+export function budgetQuery(one: Objective): string {
+  const labels = { service_name: one.service, objective: one.name, [teamLabel]: one.group.owner ?? '' };
+  const selector = `{${Object.entries(labels).map(([name, value]) => matcher(name, value))}}[${windowOf(one)}]`;
+  const over = (call: string, record: string) => `sum(${call}_over_time(${record}${selector}))`;
+  const failedShare = `(${over('sum', recorded.failures)} or vector(0)) / ${over('sum', recorded.requests)}`;
+  const [counted, observed] = [over('count', recorded.requests), over('count', recorded.target)];
+  const observedShare = `clamp_max((${observed} > ${counted} or ${counted}) / ${1440 * one.windowDays}, 1)`;
+  return `1 - ${failedShare} * ${observedShare} / (1 - ${one.target})`;
 }

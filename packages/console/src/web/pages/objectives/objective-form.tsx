@@ -18,13 +18,16 @@ import { Audience } from '../alerts/audience.tsx';
 import { Choice, Field } from '../dashboard-editor/fields.tsx';
 import { type Objective, samplesOf } from './budgets.ts';
 import { type Draft, defaultName, definitionOf, draftOf } from './objective-draft.ts';
-import { alertNames, countQueries, type Definition, groupOfObjective, offsetSecondsOf } from './objective-rules.ts';
+import { alertNames, countQueries, type Definition, groupOfObjective } from './objective-rules.ts';
 
 const kinds = {
   availability: 'Availability, from spans',
   latency: 'Latency, from spans',
   promql: 'Two PromQL queries',
 };
+
+/** A longer span arrives after the minute in which it counts. */
+const countedMsMax = 3_600_000;
 
 /** What the objective would have counted in the last hour, or why it may never alert. Rejects if its queries can't be right. */
 async function preview(definition: Definition): Promise<{ text: string; isDoubtful: boolean }> {
@@ -37,7 +40,7 @@ async function preview(definition: Definition): Promise<{ text: string; isDoubtf
       : (await spanTotals(source, query)).totals;
   const queries: string[] = countQueries(indicator);
   if (indicator.kind !== 'promql')
-    queries.push(countQueries({ ...indicator, kind: 'latency', limitMs: 1000 * offsetSecondsOf(definition) })[1]);
+    queries.push(countQueries({ ...indicator, kind: 'latency', limitMs: countedMsMax })[1]);
   const [requests = 0, failures, tooLong] = (await Promise.all(queries.map(count))).map(([one]) => one?.value);
   const doubt = (text: string) => ({ text, isDoubtful: true });
   if (indicator.kind === 'promql' && (failures ?? 0) > 1.01 * requests)
@@ -47,7 +50,7 @@ async function preview(definition: Definition): Promise<{ text: string; isDoubtf
     return doubt('The query for failed requests returns no series. Unless none has failed yet, check its labels.');
   if (tooLong)
     return doubt(
-      `In the last hour, ${formatCount(tooLong, 'request')} took too long to be counted. Wait longer for spans.`,
+      `In the last hour, ${formatCount(tooLong, 'request')} took more than an hour, which is too long to be counted.`,
     );
   const good = formatShare(1 - (failures ?? 0) / requests, 5);
   return { text: `In the last hour, ${good} of ${formatNumber(requests)} requests were good.`, isDoubtful: false };

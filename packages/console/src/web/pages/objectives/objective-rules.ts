@@ -1,15 +1,9 @@
 // An objective is one rule group: two rules count each minute's requests and failures, and the others add up these
 // counts. The alerts use several windows and burn rates: https://sre.google/workbook/alerting-on-slos/
+import { recorded } from '../../model/alerts/objective-series.ts';
+import { countedAtEnd } from '../../model/alerts/rule-expression.ts';
 import { matcher } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-
-/** The recorded series. Each has the labels `service_name` and `objective`. */
-export const recorded = {
-  requests: 'objective:requests:count1m',
-  failures: 'objective:failures:count1m',
-  target: 'objective:target:ratio',
-  burnRate: (window: string): string => `objective:burn_rate:ratio${window}`,
-};
 
 /** The series that a team's rules record have this label, but those rules themselves don't see it. */
 export const teamLabel = 'signaldb_team';
@@ -29,7 +23,7 @@ export interface Definition {
   readonly windowDays: number;
   readonly indicator: Indicator;
   readonly runbook: string;
-  /** How long after its start a span may arrive, beyond the limit on latency. */
+  /** How long after its end a span may arrive. */
   readonly waitMinutes: number;
 }
 
@@ -64,7 +58,8 @@ export function countQueries(indicator: Indicator): [requests: string, failures:
   const perMinute = (rate: string) => `60 * sum((\n${rate}\n) >= 0)`;
   if (indicator.kind === 'promql') return [perMinute(indicator.requests), perMinute(indicator.failures)];
   const failed = indicator.kind === 'latency' ? `duration > ${indicator.limitMs}ms` : 'status = error';
-  return [`{ ${indicator.spans} } | count_over_time()`, `{ (${indicator.spans}) && ${failed} } | count_over_time()`];
+  const count = (spans: string) => countedAtEnd(`{ ${spans} } | count_over_time()`);
+  return [count(indicator.spans), count(`(${indicator.spans}) && ${failed}`)];
 }
 
 /** The reverse of `countQueries`. Undefined if the queries have been rewritten. */
@@ -78,7 +73,9 @@ export function indicatorOf(rules: readonly ListedRule[]): Indicator | undefined
     { kind: 'latency', spans, limitMs: Number(/([\d.]+)ms \}[^}]*$/.exec(failures)?.[1]) },
     { kind: 'promql', requests: rateIn(requests), failures: rateIn(failures) },
   ];
-  return candidates.find((one) => countQueries(one).join() === [requests, failures].join());
+  // Versions up to 0.6 counted spans at their start.
+  const stored = [[requests, failures].join(), [requests, failures].map(countedAtEnd).join()];
+  return candidates.find((one) => stored.includes(countQueries(one).join()));
 }
 
 function alertsOf({ target, windowDays, runbook }: Definition, selector: string) {
@@ -88,22 +85,25 @@ function alertsOf({ target, windowDays, runbook }: Definition, selector: string)
     const limit = rounded(Math.max(1, Math.min(burnRate, 0.5 / (1 - target))));
     return `(${[long, short].map((window) => `${recorded.burnRate(window)}${selector} > ${limit}`).join(' and ')})`;
   }
+  const firesAt = (severity: string) =>
+    burns
+      .filter((burn) => burn.severity === severity)
+      .map(conditionOf)
+      .join('\nor\n');
+  // The slow alert would only repeat the fast one.
+  const expressions = {
+    critical: firesAt('critical'),
+    warning: `(${firesAt('warning')})\nunless\n(${firesAt('critical')})`,
+  };
   const summary =
     '{{ $labels.service_name }} spends the error budget of "{{ $labels.objective }}" {{ $value | humanize }} times too fast';
-  return Array.from(
-    Map.groupBy(burns, ({ severity }) => severity),
-    ([severity, own]) => ({
-      alert: alertNames[severity],
-      expr: own.map(conditionOf).join('\nor\n'),
-      labels: { severity },
-      annotations: { summary, ...(runbook && { runbook_url: runbook }) },
-    }),
-  );
+  return (['critical', 'warning'] as const).map((severity) => ({
+    alert: alertNames[severity],
+    expr: expressions[severity],
+    labels: { severity },
+    annotations: { summary, ...(runbook && { runbook_url: runbook }) },
+  }));
 }
-
-/** A span counts at its start, but arrives after its end. One that takes longer than this may never be counted. */
-export const offsetSecondsOf = ({ waitMinutes, indicator }: Definition): number =>
-  60 * waitMinutes + (indicator.kind === 'latency' ? Math.ceil(indicator.limitMs / 1000) : 0);
 
 /** The rule group of an objective, as rule files have it. */
 export function groupOfObjective(definition: Definition) {
@@ -123,7 +123,7 @@ export function groupOfObjective(definition: Definition) {
   return {
     name: `${service}: ${name}`,
     interval: '1m',
-    ...(indicator.kind !== 'promql' && { query_offset: `${offsetSecondsOf(definition)}s` }),
+    ...(indicator.kind !== 'promql' && { query_offset: `${60 * waitMinutes}s` }),
     rules: [
       { record: recorded.requests, expr: requests, ...counted, labels },
       { record: recorded.failures, expr: failures, ...counted, labels },

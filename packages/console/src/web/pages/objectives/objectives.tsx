@@ -1,3 +1,4 @@
+import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Source } from '../../analysis/source.ts';
 import { getJson, isRestricted, mayEdit, tenant } from '../../client/http.ts';
@@ -11,6 +12,7 @@ import { lazy } from '../../ui/lazy.tsx';
 import { OwnerBadge } from '../../ui/owner-select.tsx';
 import { Badge, Figures, Meter, Panel } from '../../ui/panel.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
+import { BudgetChart } from './budget-chart.tsx';
 import { type Budget, budgetLeft, burnRateQuery, loadObjectives, type Objective, weighted } from './budgets.ts';
 import { percentOf } from './objective-draft.ts';
 import { indicatorOf } from './objective-rules.ts';
@@ -141,14 +143,18 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
   );
 }
 
-/** The objectives of one service or of all, with the least budget first, and the form for one of them. */
-export function Objectives({ service, search = '' }: { service?: string; search?: string }) {
+/**
+ * The objectives of one service or of all, with the least budget first, and the form for one of them. Those of one
+ * service have a chart.
+ */
+export function Objectives({ service, name, search = '' }: { service?: string; name?: string; search?: string }) {
   const [form, setForm] = useState<{ stored?: Objective }>();
   const load = useLoad((signal) => loadObjectives(presentOf(signal), service), [service], {
     isTimeless: true,
     everyMs: 60_000,
   });
   const found = (load.data ?? [])
+    .filter((one) => one.name === (name ?? one.name))
     .filter((one) => hasAllWords(`${one.service} ${one.name} ${one.group.owner ?? ''}`, search))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const rows = useWeighted(found).sort((a, b) => rankOf(a) - rankOf(b));
@@ -162,7 +168,8 @@ export function Objectives({ service, search = '' }: { service?: string; search?
       title="Objectives"
       note="error budgets up to now"
       actions={
-        mayEdit() && (
+        mayEdit() &&
+        !name && (
           <Button icon="plus" onClick={() => setForm({})}>
             New objective
           </Button>
@@ -180,7 +187,14 @@ export function Objectives({ service, search = '' }: { service?: string; search?
       <Loaded load={load}>
         {() =>
           rows.length > 0
-            ? rows.map((one) => <Row key={idOf(one)} one={one} onEdit={() => setForm({ stored: one })} />)
+            ? rows.map((one) => (
+                <Fragment key={idOf(one)}>
+                  <Row one={one} onEdit={() => setForm({ stored: one })} />
+                  {service !== undefined && !one.isSloth && (one.requests ?? 0) > 0 && (
+                    <BudgetChart {...{ one, presentOf }} />
+                  )}
+                </Fragment>
+              ))
             : !form && (
                 <p class="padded muted">
                   None were found. An objective says which share of requests has to succeed, and alerts if too many

@@ -1,6 +1,6 @@
 import { loadNeighbours, type Neighbour, sampleText } from '../../analysis/sampled-calls.ts';
 import { withLineConditions } from '../../analysis/service-filter.ts';
-import { loadRequests, loadVersions, type RequestFigures, scopeOf } from '../../analysis/services.ts';
+import { loadRequests, loadVersions, type RequestFigures, scopeOf, versionStarts } from '../../analysis/services.ts';
 import { loadWorkload } from '../../analysis/workload.ts';
 import { logLines, nsOfMs } from '../../client/loki.ts';
 import { filteredLink, serviceFilter } from '../../client/service-filter.ts';
@@ -25,8 +25,11 @@ import { Level } from '../../ui/log-level.tsx';
 import { Figures, Panel, ServiceName } from '../../ui/panel.tsx';
 import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { ModelCalls } from '../calls/model-calls.tsx';
+import { Statements } from '../calls/statements.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
 import { messageOf } from '../logs/log-row.tsx';
+import { ServiceMetrics } from '../metrics/metric-grid.tsx';
 import { Objectives } from '../objectives/objectives.tsx';
 import { Changes } from '../start/changes.tsx';
 import { FilterPicker } from '../start/filter-picker.tsx';
@@ -46,6 +49,10 @@ export function ServicePage() {
   const service = param('name');
   const requests = useLoad((signal) => loadRequests(sourceOf(signal), scopeOf(service), stepOf(3)), [service]);
   const exceptions = useExceptions(service, requests);
+  const versions = useLoad((signal) => loadVersions(sourceOf(signal), service, stepOf(3)), [service], {
+    after: requests,
+  });
+  const events = versionStarts(versions.data ?? []);
   const total = (of: 'requests' | 'perSecond' | 'errors') =>
     requests.data?.found.reduce((sum, row) => sum + row[of], 0) ?? Number.NaN;
   const parts = { service, after: requests };
@@ -82,25 +89,28 @@ export function ServicePage() {
           <>
             {message && <Notice>Some operations are missing: {message}</Notice>}
             {found.length > 0 ? (
-              <Requests groups={found} stepSeconds={stepSeconds} {...parts} />
+              <Requests groups={found} stepSeconds={stepSeconds} events={events} {...parts} />
             ) : (
               <NothingFound what="requests" />
             )}
           </>
         )}
       </Loaded>
-      <Objectives key={service} service={service} />
-      <Neighbours {...parts} />
       <Panel title="Exceptions" note="of spans and log lines" class="bounded">
-        <SampleNotice what="the log lines" periods={exceptions.data?.sample ?? []} />
+        <SampleNotice what="the data" periods={exceptions.data?.sample ?? []} />
         <Loaded load={exceptions}>
           {({ groups }) =>
             groups.length > 0 ? <ExceptionList groups={groups} service={service} /> : <None>None were found.</None>
           }
         </Loaded>
       </Panel>
-      <Versions {...parts} />
+      <Statements {...parts} />
+      <ModelCalls {...parts} />
+      <Objectives key={service} service={service} />
+      <Neighbours {...parts} />
+      <Versions service={service} load={versions} />
       <Lines {...parts} />
+      <ServiceMetrics key={service} events={events} {...parts} />
     </>
   );
 }
@@ -159,8 +169,7 @@ function Neighbours({ service, after }: PartProps) {
   );
 }
 
-function Versions({ service, after }: PartProps) {
-  const load = useLoad((signal) => loadVersions(sourceOf(signal), service, stepOf(3)), [service], { after });
+function Versions({ service, load }: { service: string; load: Load<RequestFigures[]> }) {
   const spansOf = (name: string) => ({ service, filter: `resource.service.version = ${name ? quote(name) : 'nil'}` });
   const columns: Column<RequestFigures>[] = [
     {

@@ -11,7 +11,7 @@ import { formatNumber, formatRate, formatSeconds, formatShare } from '../../mode
 import { hasAllWords, matcher } from '../../model/queries.ts';
 import { colorOf, errorColor, keepColorsApart } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
-import { Chart, type ChartLine, Sparkline } from '../../ui/chart.tsx';
+import { Chart, type ChartEvent, type ChartLine, Sparkline } from '../../ui/chart.tsx';
 import { TextInput } from '../../ui/controls.tsx';
 import { DashboardLink } from '../../ui/dashboard-link.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
@@ -21,6 +21,12 @@ import { Loaded, Notice } from '../../ui/states.tsx';
 import { useDeployments } from './use-deployments.ts';
 
 const chartedMax = 12;
+/** What an alert calls the values of each chart, by Grafana's name for their unit. */
+const measures = {
+  reqps: { title: 'request rate', unit: '/s' },
+  percentunit: { title: 'error rate', unit: 'ratio' },
+  s: { title: 'p95 duration', unit: 'seconds' },
+};
 
 const lineOf = (name: string, points: Iterable<[number, number]>): ChartLine => ({
   name,
@@ -78,8 +84,10 @@ export function Requests(props: {
   groups: readonly RequestFigures[];
   stepSeconds: number;
   after: Load<unknown>;
+  /** The charts mark these besides deployments. */
+  events?: readonly ChartEvent[];
 }) {
-  const { service, groups, stepSeconds, after } = props;
+  const { service, groups, stepSeconds, after, events = [] } = props;
   const scope = scopeOf(service);
   const [noun, title] = service === undefined ? ['service', 'Services'] : ['operation', 'Operations'];
   const found = groups.filter(({ name }) => hasAllWords(name, param('find')));
@@ -155,13 +163,13 @@ export function Requests(props: {
   const note = found.length > chartedMax ? `top ${chartedMax}` : '';
   const condition = [scope.condition, ...spanConditions(serviceFilter())].join(' && ');
   const measured = (call: string, more = '') => `{ ${condition}${more} } | ${call} by(${scope.by})`;
-  const linksOf = (query: string, title: string, unit: string) => (
+  const linksOf = (query: string, title: string, unit: keyof typeof measures) => (
     <>
-      <AlertLink language="traceql" query={query} isNarrow />
+      <AlertLink language="traceql" query={query} {...measures[unit]} isNarrow />
       <DashboardLink language="traceql" {...{ query, title, unit }} />
     </>
   );
-  const size = { height: 150, stepSeconds, events: useDeployments(view.range, service, after) };
+  const size = { height: 150, stepSeconds, events: [...useDeployments(view.range, service, after), ...events] };
   return (
     <>
       {durations.data?.message && <Notice>Some durations are missing: {durations.data.message}</Notice>}

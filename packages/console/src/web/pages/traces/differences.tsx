@@ -36,7 +36,7 @@ export function Differences({ spans }: { spans: string }) {
     },
     [spans, chosen, period, isWhole],
   );
-  const { condition, selected = 0, others = 0 } = load.data ?? {};
+  const { condition, selected = 0, others = 0, operations = [] } = load.data ?? {};
   return (
     <>
       <div class="row wrap padded">
@@ -60,6 +60,8 @@ export function Differences({ spans }: { spans: string }) {
               {formatCount(selected, 'span')} {condition !== 'true' && `with ${condition} `}
               {period && `from ${formatSecond(period.fromMs).slice(5)} to ${formatSecond(period.toMs).slice(5)} `}
               against {formatCount(others, 'other')}
+              {operations.length > 0 &&
+                ` of the same operations: ${operations.map((name) => name.slice(0, 80)).join(', ')}`}
             </>
           )}
         </span>

@@ -3,6 +3,7 @@ import type { Load } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
 import { formatCount, formatMs, formatTime, msOfNs } from '../../model/format.ts';
 import { attributeName, quote } from '../../model/queries.ts';
+import { conversationOf, messageAttributes } from '../../model/traces/conversation.ts';
 import type { SpanTimes } from '../../model/traces/span-times.ts';
 import { type Attributes, hexId, type SpanRow, valueText } from '../../model/traces/span-tree.ts';
 import { Button, LongText } from '../../ui/controls.tsx';
@@ -10,12 +11,18 @@ import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Pairs, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
+import { StackTrace } from '../exceptions/stack-trace.tsx';
 import { messageOf } from '../logs/log-row.tsx';
+import { Conversation } from './conversation.tsx';
+import { SpanExceptions } from './span-exceptions.tsx';
 
 /** This many log lines of a trace are loaded. */
 export const traceLinesMax = 1000;
 
-function AttributeList({ attributes = [], scope }: { attributes: Attributes | undefined; scope: string }) {
+function AttributeList({ attributes: all = [], scope }: { attributes: Attributes | undefined; scope: string }) {
+  const stack = all.find(({ key }) => key === 'exception.stacktrace');
+  // Messages are shown as a conversation.
+  const attributes = all.filter((one) => one !== stack && !messageAttributes.includes(one.key));
   const search = (name: string, text: string, index: number) => {
     const [type = ''] = Object.keys(attributes[index]!.value ?? {});
     if (!/^(string|int|double|bool)Value$/.test(type)) return null;
@@ -31,7 +38,12 @@ function AttributeList({ attributes = [], scope }: { attributes: Attributes | un
       </a>
     );
   };
-  return <Pairs pairs={attributes.map(({ key, value }) => [key, valueText(value)])} actions={search} />;
+  return (
+    <>
+      <Pairs pairs={attributes.map(({ key, value }) => [key, valueText(value)])} actions={search} />
+      {stack && <StackTrace stack={valueText(stack.value)} />}
+    </>
+  );
 }
 
 export function SpanDetails(props: {
@@ -45,6 +57,8 @@ export function SpanDetails(props: {
   const { span } = row;
   const { events = [], links = [], attributes = [] } = span;
   const critical = times.critical.get(row);
+  const ownLines = logs.data?.filter(({ spanId }) => spanId === row.id).map(({ fields }) => fields);
+  const messages = conversationOf(span, ownLines);
   const facts = [
     ['operation', span.name ?? ''],
     ['service', row.service],
@@ -71,7 +85,10 @@ export function SpanDetails(props: {
       )}
       {row.flaw && <Notice>{row.flaw}</Notice>}
       {row.skew && <Notice>{row.skew}</Notice>}
+      <SpanExceptions row={row} />
       <Pairs pairs={facts} />
+      {messages.length > 0 && <h3>Conversation</h3>}
+      {messages.length > 0 && <Conversation key={row.id} messages={messages} />}
       <h3>Logs</h3>
       <div class="span-logs">
         <Loaded load={logs}>

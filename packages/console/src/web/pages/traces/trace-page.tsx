@@ -16,6 +16,7 @@ import { Badge, Figures } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 import { zoomTo } from './overview.tsx';
 import { SpanDetails, traceLinesMax } from './span-details.tsx';
+import { exceptionsOf, SpanExceptions } from './span-exceptions.tsx';
 import { Waterfall } from './waterfall.tsx';
 
 /** Log lines may be written a little before or after their trace. */
@@ -89,13 +90,15 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
     setClicked(row);
     select({ span: row.id });
   };
+  const throwing = useMemo(() => rows.filter((row) => exceptionsOf(row).length > 0), [tree]);
+  const thrown = throwing.includes(chosen) ? chosen : (deepestError(throwing) ?? throwing[0]);
   const errors = rows.filter(({ isError }) => isError).length;
   // The range is shared by all pages, so it changes only if the trace lies outside of it.
   const isInRange = startMs >= view.range.fromMs + logMarginMs && startMs + durationMs <= view.range.toMs;
   const logsLink = linkTo('logs', isInRange ? { text } : { text, from, to });
   return (
     <>
-      <div class="trace-head">
+      <div class="trace-head of-trace">
         <div class="grow">
           <h2 class="row">
             <span class="clip">{root.span.name || '(no name)'}</span>
@@ -117,9 +120,14 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
           ]}
         />
         <a class="button" href={logsLink}>
-          <Icon name="logs" /> Logs of this trace
+          <Icon name="logs" /> <span>Logs of this trace</span>
         </a>
       </div>
+      {thrown && (
+        <div class="on-phone">
+          <SpanExceptions row={thrown} />
+        </div>
+      )}
       <div class="split trace">
         <Waterfall tree={tree} times={times} logs={logs.data} chosen={chosen} onChoose={choose} />
         <SpanDetails

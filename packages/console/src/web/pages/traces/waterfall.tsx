@@ -1,9 +1,11 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { LogLine } from '../../client/loki.ts';
 import { param, select } from '../../client/view.ts';
-import { formatCount, formatMs } from '../../model/format.ts';
+import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import { colorOf } from '../../model/series.ts';
+import { tokensOf } from '../../model/traces/conversation.ts';
+import { repeatedSpans, withoutRepeats } from '../../model/traces/repeated-spans.ts';
 import type { Period, SpanTimes } from '../../model/traces/span-times.ts';
 import { type SpanRow, type SpanTree, spanText, unfoldedRows } from '../../model/traces/span-tree.ts';
 import { Button, Select, TextInput } from '../../ui/controls.tsx';
@@ -40,7 +42,7 @@ export function Waterfall(props: {
       tree.rows.map((row) => [row, [spanText(row), ...(lines.get(row.id) ?? []).map(({ text }) => text)].join('\n')]),
     );
   }, [tree, logs, search !== '']);
-  const rows = useMemo(() => {
+  const matching = useMemo(() => {
     const all = texts || selection === 'self' ? tree.rows : unfoldedRows(tree.rows, folded);
     const found = texts
       ? all.filter((row) => hasAllWords(texts.get(row)!, search.replace(/(^|\s)"|"(\s|$)/g, ' ')))
@@ -49,9 +51,39 @@ export function Waterfall(props: {
     return selection === 'critical' ? found.filter((row) => times.critical.has(row)) : found;
   }, [tree, texts, folded, search, selection]);
   const isTree = !search && selection !== 'self';
+  const repeats = useMemo(
+    () => repeatedSpans(search || selection ? [] : tree.rows, times.parents),
+    [tree, search !== '', selection],
+  );
+  const [opened, setOpened] = useState<ReadonlySet<readonly SpanRow[]>>(new Set());
+  const rows = useMemo(() => {
+    if (repeats.size === 0) return matching;
+    const path: SpanRow[] = [];
+    for (let row: SpanRow | undefined = chosen; row; row = times.parents.get(row)) path.push(row);
+    return withoutRepeats(matching, repeats, { opened, path });
+  }, [matching, repeats, opened, repeats.size > 0 && chosen]);
+  /** The spans that a row stands for. */
+  const spansOf = (row: SpanRow) => {
+    const equal = repeats.get(row);
+    return equal && !opened.has(equal) ? equal : [row];
+  };
+  const open = (row: SpanRow, isOpen: boolean) =>
+    setOpened(new Set(isOpen ? [...opened, repeats.get(row)!] : [...opened].filter((set) => set !== repeats.get(row))));
   const depthMax = useMemo(() => tree.rows.reduce((most, { depth }) => Math.max(most, depth), 1), [tree]);
   const fold = (row: SpanRow, isFolded: boolean) =>
     setFolded(new Set(isFolded ? [...folded, row] : [...folded].filter((other) => other !== row)));
+  const onKey = (key: string) => {
+    if (key !== 'ArrowLeft' && key !== 'ArrowRight') return;
+    const isOpening = key === 'ArrowRight';
+    const isSettled = isOpening ? spansOf(chosen).length > 1 : chosen.descendants === 0 || folded.has(chosen);
+    if (repeats.has(chosen) && isSettled) open(chosen, isOpening);
+    else fold(chosen, !isOpening);
+  };
+  const onClick = (row: SpanRow, target?: Element) => {
+    if (target?.closest('.repeats')) open(row, spansOf(row).length > 1);
+    else if (isTree && target?.closest('.fold')) fold(row, !folded.has(row));
+    else onChoose(row);
+  };
   const foldAll = () => {
     const parents = tree.rows.filter(({ descendants }) => descendants > 0);
     const inner = parents.filter(({ depth }) => depth > 0);
@@ -99,16 +131,7 @@ export function Waterfall(props: {
         {rows.length === 0 ? (
           <Empty title="No span has this text" />
         ) : (
-          <ChoiceList
-            label="Spans"
-            items={rows}
-            rowHeight={28}
-            chosen={chosen}
-            onKey={(key) => (key === 'ArrowLeft' || key === 'ArrowRight') && fold(chosen, key === 'ArrowLeft')}
-            onChoose={(row, target) =>
-              isTree && target?.closest('.fold') ? fold(row, !folded.has(row)) : onChoose(row)
-            }
-          >
+          <ChoiceList label="Spans" items={rows} rowHeight={28} chosen={chosen} onKey={onKey} onChoose={onClick}>
             {(row) => (
               <div class="span-row">
                 <SpanName
@@ -116,9 +139,15 @@ export function Waterfall(props: {
                   indent={isTree ? `min(${row.depth * 12}px, ${(row.depth / depthMax) * indentedShare * 100}%)` : '0'}
                   fold={isTree && row.descendants > 0 ? (folded.has(row) ? 'right' : 'down') : undefined}
                   hasService={!isTree || times.parents.get(row)?.service !== row.service}
+                  spans={spansOf(row)}
+                  repeats={spansOf(row).length > 1 || repeats.get(row)?.[0] === row ? repeats.get(row)!.length : 0}
                 />
-                <small class="number muted">{formatMs(times.selfMs.get(row)!)}</small>
-                <SpanBar row={row} period={period} critical={times.critical.get(row) ?? []} />
+                <small class="number muted">{formatMs(sumOver(spansOf(row), (one) => times.selfMs.get(one)!))}</small>
+                <SpanBar
+                  spans={spansOf(row)}
+                  period={period}
+                  critical={spansOf(row).flatMap((one) => times.critical.get(one) ?? [])}
+                />
               </div>
             )}
           </ChoiceList>
@@ -128,9 +157,29 @@ export function Waterfall(props: {
   );
 }
 
+const sumOver = (spans: readonly SpanRow[], read: (row: SpanRow) => number): number =>
+  spans.reduce((sum, row) => sum + read(row), 0);
+
+/** The tokens of calls to a language model. Empty for other spans. */
+function tokensText(spans: readonly SpanRow[]): string {
+  if (!tokensOf(spans[0]!.span.attributes)) return '';
+  const total = (of: 'input' | 'output') => sumOver(spans, ({ span }) => tokensOf(span.attributes)?.[of] || 0);
+  return `${formatNumber(total('input'))} → ${formatNumber(total('output'))} tokens`;
+}
+
 /** The service is named where the trace enters it. Below that, its colour stands for it. */
-function SpanName(props: { row: SpanRow; indent: string; fold: 'right' | 'down' | undefined; hasService: boolean }) {
-  const { row } = props;
+function SpanName(props: {
+  row: SpanRow;
+  /** The spans that the row stands for. */
+  spans: readonly SpanRow[];
+  /** The number of equal siblings, if the row folds and unfolds them. Otherwise 0. */
+  repeats: number;
+  indent: string;
+  fold: 'right' | 'down' | undefined;
+  hasService: boolean;
+}) {
+  const { row, spans, repeats } = props;
+  const tokens = tokensText(spans);
   const { target } = row;
   return (
     <span
@@ -140,10 +189,20 @@ function SpanName(props: { row: SpanRow; indent: string; fold: 'right' | 'down' 
     >
       <span class="fold">{props.fold && <Icon name={props.fold} />}</span>
       <Dot color={colorOf(row.service)} />
+      {repeats > 0 && (
+        <span class="badge repeats" title={`${spans.length > 1 ? 'Show' : 'Fold'} ${repeats} equal spans`}>
+          {repeats} × <Icon name={spans.length > 1 ? 'right' : 'down'} />
+        </span>
+      )}
       <span class="wrapped">
         <b class={props.hasService ? '' : 'unseen'}>{row.service}</b> {row.span.name?.slice(0, 1000)}
         {target && <span class="muted"> {target}</span>}
       </span>
+      {tokens && (
+        <span class="badge" title="Input and output tokens">
+          {tokens}
+        </span>
+      )}
       {row.skew && (
         <span class="row flaw" title={row.skew}>
           <Icon name="clock" />
@@ -160,20 +219,22 @@ function SpanName(props: { row: SpanRow; indent: string; fold: 'right' | 'down' 
   );
 }
 
-function SpanBar(props: { row: SpanRow; period: Period; critical: readonly Period[] }) {
+/** The bar of several spans reaches from the first start to the last end. */
+function SpanBar(props: { spans: readonly SpanRow[]; period: Period; critical: readonly Period[] }) {
   const {
-    row,
+    spans,
     period: [fromMs, toMs],
   } = props;
+  const row = spans[0]!;
   const percent = (ms: number) => Math.max(0, Math.min(100, ((ms - fromMs) / (toMs - fromMs || 1)) * 100));
-  const endMs = row.offsetMs + row.durationMs;
+  const endMs = spans.reduce((last, one) => Math.max(last, one.offsetMs + one.durationMs), 0);
   const [left, right] = [percent(row.offsetMs), percent(endMs)];
   const place = right < 75 ? 'after' : left > 25 ? 'before' : 'within';
   return (
     <span class="track">
       {endMs >= fromMs && row.offsetMs <= toMs && (
         <i style={{ left: `${left}%`, width: `${right - left}%`, background: colorOfSpan(row) }}>
-          <small class={place}>{formatMs(row.durationMs)}</small>
+          <small class={place}>{formatMs(spans.length > 1 ? endMs - row.offsetMs : row.durationMs)}</small>
         </i>
       )}
       {props.critical

@@ -7,6 +7,7 @@ import { Button, Tabs } from '../../ui/controls.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Figures, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { NamedSources } from './named-sources.tsx';
 
 interface Amount {
   readonly value: number;
@@ -100,6 +101,7 @@ export function UsagePage() {
   });
   return (
     <>
+      <NamedSources />
       <div class="row">
         <Tabs value={sort} options={sorts} onChange={(value) => change({ sort: value })} />
         <Button kind="quiet" icon="refresh" label="Count again" onClick={load.retry} />

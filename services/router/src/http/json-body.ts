@@ -1,26 +1,8 @@
-// What the requests for silences and receivers have in common.
-import { compileMatchers } from '@signaldb/rules';
 import type { FastifyRequest } from 'fastify';
-import { z } from 'zod';
-import { reject } from '../http/params.ts';
+import type { z } from 'zod';
+import { reject } from './params.ts';
 
 const bodyBytesMax = 16 << 10;
-
-/** A matcher as in Alertmanager's API. */
-export const matcherJson = z
-  .strictObject({
-    name: z.string().min(1),
-    value: z.string(),
-    isRegex: z.boolean().default(false),
-    isEqual: z.boolean().default(true),
-  })
-  .superRefine((matcher, context) => {
-    try {
-      compileMatchers([matcher]);
-    } catch (error) {
-      context.addIssue({ code: 'custom', message: (error as Error).message });
-    }
-  });
 
 /** Reads a request's body. @throws GrpcError INVALID_ARGUMENT */
 export function jsonInBody<T>(
@@ -35,6 +17,11 @@ export function jsonInBody<T>(
   } catch {
     reject(`the body must be JSON, such as ${example}`);
   }
+  return checkedJson(json, schema, noun);
+}
+
+/** @throws GrpcError INVALID_ARGUMENT with the first problem */
+export function checkedJson<T>(json: unknown, schema: z.ZodType<T>, noun: string): T {
   const { data, error } = schema.safeParse(json);
   return error ? reject(`invalid ${noun}: ${[...error.issues[0]!.path, error.issues[0]!.message].join(': ')}`) : data;
 }

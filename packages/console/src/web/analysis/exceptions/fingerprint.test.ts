@@ -1,0 +1,164 @@
+import { expect, it } from '@jest/globals';
+import { fingerprintOf, hasSignature, messagePattern } from './fingerprint.ts';
+
+const lines = (...texts: string[]) => texts.join('\n');
+
+const node = (frame: string) =>
+  lines(
+    'Error: no',
+    '    at Parser.parse (/app/node_modules/pg-protocol/dist/parser.js:285:98)',
+    '    at Array.map (<anonymous>)',
+    '    at process.processTicksAndRejections (node:internal/process/task_queues:105:5)',
+    '    at async Promise.all (index 0)',
+    `    at ${frame}`,
+    '    at async checkout (/app/routes.js:40:3)',
+  );
+const python = (name: string, line = 12) =>
+  lines(
+    'Traceback (most recent call last):',
+    '  File "/app/views.py", line 7, in checkout',
+    `  File "/app/orders.py", line ${line}, in ${name}`,
+    '    return load(key)',
+    '           ^^^^^^^^^',
+    '  File "/usr/lib/python3.11/json/__init__.py", line 346, in loads',
+    '  File "/app/.venv/lib/python3.11/site-packages/redis/client.py", line 5, in get',
+    "KeyError: 'CHF'",
+    '',
+  );
+const fromCause = '\nThe above exception was the direct cause of the following exception:\n\n';
+const whileHandling = '\nDuring handling of the above exception, another exception occurred:\n\n';
+const java = (frame: string, cause = 'java.sql.SQLException') =>
+  lines(
+    'jakarta.servlet.ServletException: Request processing failed',
+    '\tat org.springframework.web.servlet.FrameworkServlet.processRequest(FrameworkServlet.java:1022)',
+    '\tat shop.AuthFilter.doFilter(AuthFilter.java:30)',
+    '\tSuppressed: java.io.IOException: closed',
+    '\t\tat shop.Files.close(Files.java:3)',
+    `Caused by: ${cause}: two`,
+    'lines',
+    '\tat java.base/java.util.Objects.requireNonNull(Objects.java:233)',
+    '\tat shop.Orders$$SpringCGLIB$$0.find(<generated>)',
+    `\tat ${frame} ~[app.jar:1.0]`,
+    '\t... 48 more',
+  );
+const go = (...frames: string[]) =>
+  lines('goroutine 18 [running]:', ...frames.map((frame) => `${frame.replace(' /', '\n\t/')} +0x1d`));
+const goPanic = (frame: string) =>
+  go(
+    'runtime/debug.Stack() /usr/local/go/src/runtime/debug/stack.go:26',
+    'main.recovering.func1() /app/main.go:5',
+    'panic({0x4bc840?, 0x29bed41080d8?}) /usr/local/go/src/runtime/panic.go:860',
+    'encoding/json.(*decodeState).value(0xc0001) /usr/local/go/src/encoding/json/decode.go:9',
+    frame,
+    'created by net/http.(*Server).Serve in goroutine 1 /usr/local/go/src/net/http/server.go:3285',
+  );
+const goRecorded = go(
+  'go.opentelemetry.io/otel/sdk/trace.(*recordingSpan).RecordError(0xc0, {0x1, 0x2}) /go/pkg/mod/go.opentelemetry.io/otel/sdk@v1.28.0/trace/span.go:455',
+  'github.com/acme/shop/api.Checkout({0x9, 0x8}) /src/api/checkout.go:31',
+);
+const exceptionGroup = lines(
+  '  + Exception Group Traceback (most recent call last):',
+  '  |   File "/app/jobs.py", line 4, in run_all',
+  '  | ExceptionGroup: unhandled errors in a TaskGroup (1 sub-exception)',
+  '  +-+---------------- 1 ----------------',
+  '    | Traceback (most recent call last):',
+  '    |   File "/app/jobs.py", line 2, in fetch',
+  "    | KeyError: 'x'",
+  '    +------------------------------------',
+);
+const nestedGroups = exceptionGroup.replace(
+  /^ {4}\| Trace.*/ms,
+  lines(
+    '    | ExceptionGroup: unhandled errors in a TaskGroup (2 sub-exceptions)',
+    '    +-+---------------- 1 ----------------',
+    '      | Traceback (most recent call last):',
+    '      |   File "/app/jobs.py", line 2, in fetch',
+    "      | KeyError: 'x'",
+    '      +---------------- 2 ----------------',
+    '      | Traceback (most recent call last):',
+    '      |   File "/app/jobs.py", line 9, in store',
+    '      | OSError: full',
+    '      +------------------------------------',
+    '',
+  ),
+);
+const inPandas = python('column').replace('KeyError', '  File "pandas/_libs/index.pyx", line 1, in get_loc\nKeyError');
+const inspected = 'Error: w\n    at b (/app/a.js:1:81) {\n  [cause]: RangeError: x\n      at parse (/app/a.js:1:20)\n}';
+
+it.each([
+  ['Node', node('async Object.save [as handle] (file:///app/store.js:6:71)'), 'save', ''],
+  ['Node on Windows', node('Cart.add (C:\\app (x86)\\cart.js:6:71)'), 'Cart.add', ''],
+  ['Node with a cause', inspected, 'parse', 'RangeError'],
+  ['Python', python('convert'), 'convert', ''],
+  ['Python with a cause', python('convert') + fromCause + python('wrap'), 'convert', 'KeyError'],
+  ['Python while handling', python('convert') + whileHandling + python('report'), 'report', ''],
+  ["Python's exception group", exceptionGroup, 'fetch', 'KeyError'],
+  ["Python's nested groups", nestedGroups, 'fetch', 'KeyError'],
+  ['Python while handling a group', nestedGroups + whileHandling + python('report'), 'report', ''],
+  ['Python that calls Cython', inPandas, 'column', ''],
+  ['Python that quotes Java', `${python('read')}\tat shop.Job.run(Job.java:1)`, 'read', ''],
+  ['Java', java('app//shop.Orders.find(Orders.java:42)'), 'shop.Orders.find', 'java.sql.SQLException'],
+  [
+    'Java with a cause in a library',
+    java('org.h2.Db.get(Db.java:1)'),
+    'shop.AuthFilter.doFilter',
+    'java.sql.SQLException',
+  ],
+  ["Go's panic", goPanic('main.(*Cart).First(...) /app/cart.go:4'), 'main.(*Cart).First', ''],
+  ["Go's RecordError", goRecorded, 'github.com/acme/shop/api.Checkout', ''],
+  ['only libraries', 'Error: x\n    at TCP.done (node:net:1:2)', undefined, ''],
+  ['prose', 'it failed\n  at noon', undefined, ''],
+])('finds the frame and the cause in %s, and its signatures find it', (_, stack, name, cause) => {
+  const exception = { service: '', type: '', message: 'order 7 is late\nagain', stack };
+  const print = fingerprintOf(exception);
+  expect([print.frame?.name, print.cause]).toEqual([name, cause]);
+  expect(hasSignature(exception, print.thisLine)).toBe(true);
+  const moved = stack.replace(/(line |\.(?:js|java|go):)(\d+)/g, '$1$29');
+  expect(fingerprintOf({ ...exception, stack: moved }).id).toBe(print.id);
+  expect(hasSignature({ ...exception, stack: moved }, print.anyLine)).toBe(true);
+});
+
+const idOf = (one: string | string[]) => {
+  const [stack = '', message = ''] = [one].flat();
+  return fingerprintOf({ stack, message }).id;
+};
+
+it.each<[string, string | string[], string | string[]]>([
+  ['other messages', [python('convert'), "'CHF'"], [python('convert'), 'another']],
+  ['other releases', node('save (/srv/20260101/a.js:1:1)'), node('save (/srv/20260214/a.js:1:1)')],
+  ['other bundles', node('save (/a/chunk-5WRI5ZAA.js:1:1)'), node('save (/a/chunk-BfX3k_aQ.js:1:1)')],
+  ['renumbered lambdas', java('shop.A.lambda$run$0(A.java:1)'), java('shop.A.lambda$run$3(A.java:9)')],
+  ['other arguments', goPanic('main.add(0x1) /a.go:4'), goPanic('main.add(0x2) /a.go:4')],
+  ['other wrappers', python('convert') + fromCause + python('a'), python('convert') + fromCause + python('b')],
+])('joins exceptions with %s, and finds one by the other', (_, a, b) => {
+  expect(idOf(a)).toBe(idOf(b));
+  const [first, second] = [a, b].map((one) => ({ service: '', type: '', message: '', stack: [one].flat()[0]! }));
+  expect(hasSignature(second!, fingerprintOf(first!).anyLine)).toBe(true);
+});
+
+it.each<[string, string | string[], string | string[]]>([
+  ['functions', python('convert'), python('coupon')],
+  ['files', node('save (/app/a/index.js:1:1)'), node('save (/app/b/index.js:1:1)')],
+  ['names of eight letters', node('save (/a/user-Services.js:1:1)'), node('save (/a/user-Handlers.js:1:1)')],
+  ['route groups', node('/app/(shop)/cart/page.js:1:2'), node('/app/(shop)/pay/page.js:1:2')],
+  ['causes', java('shop.A.b(A.java:1)'), java('shop.A.b(A.java:1)', 'java.io.IOException')],
+  ['handled exceptions', python('a') + whileHandling + python('c'), python('b') + whileHandling + python('c')],
+  ['messages without a stack', ['', 'disk is full'], ['', 'disk is missing']],
+  [
+    'messages in anonymous functions',
+    [node('/a.js:1:1'), "null (reading 'a')"],
+    [node('/a.js:9:1'), "null (reading 'b')"],
+  ],
+  ['errors that Go records in one place', [goRecorded, 'no rows'], [goRecorded, 'deadline exceeded']],
+])('separates exceptions with other %s', (_, a, b) => expect(idOf(a)).not.toBe(idOf(b)));
+
+it.each([
+  ['order a1f-77 of "ann" is late', 'order _ of _ is late'],
+  ["can't reach 10.0.0.7:5432, and won't retry", "can't reach _, and won't retry"],
+  ['GET https://a.test/b?c failed for bo@a.test after 1.5s', 'GET _ failed for _ after _'],
+  ['no rows 1, 2, 3 found\nat x', 'no rows _ found_'],
+])('masks the values of %j', (message, pattern) => {
+  expect(messagePattern(message)).toBe(pattern);
+  const exception = { service: '', type: '', message, stack: '' };
+  expect(hasSignature(exception, fingerprintOf(exception).anyLine)).toBe(true);
+});

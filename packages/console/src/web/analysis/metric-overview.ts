@@ -1,0 +1,81 @@
+// Metrics without a query: which ones a service has, and the series that suit each one's type.
+import { intervalQuery, isGauge, metricQuery, selectorOf } from '../model/metric-query.ts';
+import { literalPattern, matcher, quote } from '../model/queries.ts';
+import { secondsOf, stepsUpToEnd } from '../model/time-range.ts';
+import type { ServiceFilter } from './service-filter.ts';
+import { type Matrix, type Source, seriesOfMatrix } from './source.ts';
+
+/** The metrics of runtimes and processes, the most telling first. */
+const runtimeMetrics = [
+  /^(process|jvm|dotnet_process|process_runtime_\w+)_cpu_/,
+  /^(process_(resident_)?memory|jvm_memory_used|go_memory_used|v8js_memory_heap_used|go_memstats_heap_alloc)_/,
+  /^nodejs_eventloop_(utilization|delay_p99|lag_p99)/,
+  /^(v8js|nodejs|jvm|cpython|python|go|dotnet)_gc_|^(go_goroutine|(process|jvm)_thread)/,
+  /^(nodejs|v8js|jvm|cpython|python|go|dotnet|process|runtime)_/,
+];
+
+function rankOf(name: string): number {
+  const rank = runtimeMetrics.findIndex((pattern) => pattern.test(name.replaceAll('.', '_')));
+  return rank < 0 ? runtimeMetrics.length : rank;
+}
+
+/** The metrics that get a chart, those of runtimes first. A histogram gets one, and not three. */
+export function chartedMetrics(names: readonly string[]): string[] {
+  const all = new Set(names);
+  const isOfHistogram = (name: string) => /_(count|sum)$/.test(name) && all.has(name.replace(/[a-z]+$/, 'bucket'));
+  const charted = names.filter((name) => !/^(target_info|ALERTS(_FOR_STATE)?)$/.test(name) && !isOfHistogram(name));
+  return [...Map.groupBy(charted, rankOf)].sort(([a], [b]) => a - b).flatMap(([, own]) => own);
+}
+
+const get = async <T>(source: Source, path: string, params: Parameters<Source['get']>[1]): Promise<T> =>
+  (await source.get<{ data: T }>(`prometheus/api/v1/${path}`, params)).data;
+
+/** The names of a service's metrics, and the matchers that select its series. */
+export async function loadServiceMetrics(source: Source, service: string, filter: ServiceFilter = {}) {
+  // Series that name no environment or namespace are kept.
+  const within = Object.entries({
+    deployment_environment_name: filter.environment,
+    deployment_environment: filter.environment,
+    service_namespace: filter.namespace,
+    k8s_namespace_name: filter.namespace,
+  }).flatMap(([label, value]) => (value ? `${label}=~${quote(`${literalPattern(value)}|`)}` : []));
+  // The job of a service is its namespace and its name. Scraped targets have other labels.
+  const job = `job=~${quote(`(.+/)?${literalPattern(service)}`)}`;
+  for (const own of service ? [job, ...['service_name', 'service', 'app'].map((name) => matcher(name, service))] : []) {
+    const filters = [own, ...within];
+    const params = { 'match[]': `{${filters.join(', ')}}`, limit: 40_000, ...secondsOf(source) };
+    const names = chartedMetrics(await get<string[]>(source, 'label/__name__/values', params));
+    if (names.length > 0) return { names, filters };
+  }
+  return { names: [], filters: [] };
+}
+
+/** A metric's chart has at most this many series. */
+export const overviewSeriesMax = 10;
+
+/** A counter's rate, a histogram's 95th percentile, or a gauge's first series. */
+export async function loadMetricOverview(
+  source: Source,
+  name: string,
+  filters: readonly string[],
+  stepSeconds: number,
+) {
+  type Metadata = Record<string, { type: string; help: string }[]>;
+  const family = name.replace(/_bucket$/, '');
+  const { type, help = '' } = Object.values(await get<Metadata>(source, 'metadata', { metric: family }))[0]?.[0] ?? {};
+  const choice = { name, type, filters, by: '', aggregation: 'avg', stepSeconds };
+  async function load(intervalSeconds: number) {
+    const query = metricQuery({ ...choice, intervalSeconds });
+    const params = { query, limit: overviewSeriesMax + 1, ...stepsUpToEnd(source, stepSeconds) };
+    const series = seriesOfMatrix((await get<{ result: Matrix }>(source, 'query_range', params)).result);
+    const shows = isGauge(choice) ? 'value' : query.startsWith('histogram_quantile') ? 'p95' : 'rate';
+    return { query, help, shows, series: series.slice(0, overviewSeriesMax), isCut: series.length > overviewSeriesMax };
+  }
+  const found = await load(0);
+  if (found.series.length > 0) return found;
+  // The samples may be too far apart for the usual window.
+  const { start, end } = secondsOf(source);
+  const params = { query: intervalQuery(selectorOf(choice), end - start + 7200), time: end };
+  const [interval] = (await get<{ result: { value: [number, string] }[] }>(source, 'query', params)).result;
+  return interval ? load(Number(interval.value[1])) : found;
+}

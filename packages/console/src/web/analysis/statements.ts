@@ -1,0 +1,142 @@
+// The database statements of a service, by their total time. The server adds up the spans of each text, and texts that
+// differ only in their literals are joined here.
+import { quote } from '../model/queries.ts';
+import { type Labels, sumOf } from '../model/series.ts';
+import { fittedStep } from '../model/time-range.ts';
+import { maskStatement } from '../model/traces/statement.ts';
+import { type Period, samplePeriod } from './samples.ts';
+import { serviceField } from './services.ts';
+import { findTraces, type Source, spanCounts, spanTotals, withManySeries } from './source.ts';
+import { hasAttribute, sampleOfSpans, spansetsOf } from './span-scans.ts';
+
+export interface Statement {
+  /** With masked literals. */
+  readonly text: string;
+  readonly system: string;
+  readonly calls: number;
+  readonly errors: number;
+  readonly totalSeconds: number;
+  readonly p95Seconds: number;
+  /** Whether the percentile is estimated from those of several texts. */
+  readonly isP95Estimate: boolean;
+  /** The mean of the newest requests that have run it. NaN if none was found. */
+  readonly callsPerRequest: number;
+  /** Of those requests, the one with the most calls. */
+  readonly example: { readonly traceId: string; readonly spanId: string } | undefined;
+}
+
+const [newText, oldText] = ['span.db.query.text', 'span.db.statement'];
+const fields = [newText, oldText, 'span.db.system.name', 'span.db.system'];
+const [statementsMax, tracesMax, searchesMax, searchedTextCharsMax] = [50, 40, 3, 6000];
+/** With literals, each call may have a text of its own. About this many calls are then read. */
+const sampledCallsMax = 2500;
+
+function statementOf(values: readonly (string | undefined)[]) {
+  const [text, old, name, oldName] = values.map((value) => (value === 'nil' ? '' : (value ?? '')));
+  const system = name || oldName || '';
+  const masked = maskStatement(text || old || '', system);
+  return { text: masked, system, key: `${system} ${masked}` };
+}
+
+const valuesOf = (labels: Labels) => fields.map((field) => labels[field]);
+
+/** The value below which 95 % of the weight lies. */
+function weightedP95(values: readonly { value: number; weight: number }[]): number {
+  let rest = 0.95 * values.reduce((sum, { weight }) => sum + weight, 0);
+  for (const { value, weight } of values.toSorted((a, b) => a.value - b.value)) {
+    rest -= weight;
+    if (rest <= 0) return value;
+  }
+  return Number.NaN;
+}
+
+/** The calls in each of the newest traces, by statement. Statements that these lack are searched for by their texts. */
+async function loadCallsPerRequest(
+  source: Source,
+  ofService: string,
+  spans: string,
+  wanted: ReadonlyMap<string, Labels>,
+) {
+  const found = new Map<string, Pick<Statement, 'callsPerRequest' | 'example'>>();
+  for (let search = 0, query = spans; search < searchesMax; search++) {
+    const traces = await findTraces(source, `${query} | by(${fields.join(', ')})`, tracesMax);
+    const sets = traces.flatMap((trace) => spansetsOf(trace, fields));
+    for (const [key, own] of Map.groupBy(sets, ({ values }) => statementOf(values).key)) {
+      const requests = [...Map.groupBy(own, ({ traceId }) => traceId)].map(([traceId, inTrace]) => ({
+        ...{ traceId, spanId: inTrace[0]!.span.spanID },
+        calls: inTrace.reduce((sum, { matched }) => sum + matched, 0),
+      }));
+      const { traceId, spanId } = requests.reduce((a, b) => (b.calls > a.calls ? b : a));
+      const callsPerRequest = requests.reduce((sum, { calls }) => sum + calls, 0) / requests.length;
+      if (!found.has(key)) found.set(key, { callsPerRequest, example: { traceId, spanId } });
+    }
+    const tests: string[] = [];
+    for (const [key, labels] of wanted) {
+      const field = labels[newText] ? newText : oldText;
+      const test = `${field} = ${quote(labels[field] ?? '')}`;
+      if (!found.has(key) && tests.join().length + test.length < searchedTextCharsMax) tests.push(test);
+    }
+    if (tests.length === 0) break;
+    // The other calls of these traces count too, because their literals may differ.
+    query = `{ ${ofService} && (${tests.join(' || ')}) } && ${spans}`;
+  }
+  return found;
+}
+
+/**
+ * The statements with the most time come first, and `omitted` counts the others. Unless `isWhole`, a range with many
+ * spans or many distinct texts is read only in the period of `sample`. `message` says why some are missing, if they are.
+ */
+export async function loadStatements(whole: Source, service: string, isWhole = true) {
+  const ofService = `${serviceField} = ${quote(service)}`;
+  const spans = `{ ${ofService} && (${newText} != nil || ${oldText} != nil) }`;
+  let period: Period | undefined = isWhole ? undefined : await sampleOfSpans(whole);
+  const countIn = (source: Source) =>
+    spanTotals(source, `${spans} | count_over_time() by(${fields.join(', ')}, status)`);
+  let counts = await countIn(isWhole ? withManySeries(whole) : { ...whole, ...period });
+  if (counts.message && !isWhole) {
+    const range = { ...whole, ...period };
+    const step = fittedStep(range, 240);
+    const rows = sumOf((await spanCounts(range, `${spans} | count_over_time()`, step)).series);
+    period = samplePeriod(range, { rows, wanted: new Map(), stepSeconds: step, rowsMax: sampledCallsMax }) ?? period;
+    counts = await countIn(withManySeries({ ...whole, ...period }));
+  }
+  const result = { message: counts.message, sample: period ? [period] : [] };
+  if (!counts.totals.some(({ value }) => value > 0)) {
+    const mayHaveSome = period && (await hasAttribute(whole, ['db.query.text', 'db.statement']));
+    return { statements: [], omitted: 0, ...result, sample: mayHaveSome ? result.sample : [] };
+  }
+
+  const source = withManySeries({ ...whole, ...period });
+  const byText = async (measure: string) => {
+    const { totals } = await spanTotals(source, `${spans} | ${measure} by(${fields.join(', ')})`);
+    return new Map(totals.map(({ labels, value }) => [JSON.stringify(valuesOf(labels)), value]));
+  };
+  const [sums, p95s] = await Promise.all([
+    byText('sum_over_time(duration)'),
+    byText('quantile_over_time(duration, .95)'),
+  ]);
+  const callsOf = (own: typeof counts.totals) => own.reduce((sum, { value }) => sum + value, 0);
+  const texts = [...Map.groupBy(counts.totals, ({ labels }) => JSON.stringify(valuesOf(labels)))].map(([id, own]) => ({
+    ...{ ...statementOf(valuesOf(own[0]!.labels)), labels: own[0]!.labels, own },
+    ...{ seconds: sums.get(id) ?? 0, value: p95s.get(id) ?? 0, weight: callsOf(own) },
+  }));
+  const all = [...Map.groupBy(texts, ({ key }) => key).values()]
+    .map((variants) => ({ variants, totalSeconds: variants.reduce((sum, { seconds }) => sum + seconds, 0) }))
+    .sort((a, b) => b.totalSeconds - a.totalSeconds);
+  const listed = all.slice(0, statementsMax);
+  const wanted = new Map(listed.map(({ variants }) => [variants[0]!.key, variants[0]!.labels]));
+  const requests = await loadCallsPerRequest(source, ofService, spans, wanted);
+  const statements = listed.map(({ variants, totalSeconds }): Statement => {
+    const { text, system, key } = variants[0]!;
+    const own = variants.flatMap((variant) => variant.own);
+    return {
+      ...{ text, system, totalSeconds, calls: callsOf(own) },
+      errors: callsOf(own.filter(({ labels }) => labels.status === 'error')),
+      p95Seconds: weightedP95(variants),
+      isP95Estimate: variants.length > 1 && variants.some(({ weight }) => weight > 1),
+      ...(requests.get(key) ?? { callsPerRequest: Number.NaN, example: undefined }),
+    };
+  });
+  return { statements, omitted: all.length - listed.length, ...result };
+}

@@ -1,0 +1,68 @@
+// The tools for what a service calls: database statements and language models.
+import {
+  conversationOf,
+  filteredSource,
+  loadModelCalls,
+  loadStatements,
+  type OtlpTrace,
+  type Source,
+  spanTree,
+} from '@signaldb/console/analysis';
+import { filterInputs, periodsOf, serviceInput } from './cause-tools.ts';
+import { cut, rounded } from './results.ts';
+import { defineTool, limitInput, rangeInputs } from './tool.ts';
+
+const statements = defineTool(
+  'statements',
+  'The database statements of a service with masked literals, by total time. A high "callsPerRequest" is a query in a loop; it is the mean of the newest requests that run the statement.',
+  { service: serviceInput, limit: limitInput(10, 50), ...filterInputs, ...rangeInputs },
+  async (call, { service, limit, environment, namespace }) => {
+    const found = await loadStatements(filteredSource(call, { environment, namespace }), service, false);
+    const listed = found.statements.slice(0, limit);
+    return {
+      ...{ link: call.link('service', { name: service, environment, namespace }), note: found.message },
+      sampledIn: periodsOf(found.sample),
+      statements: listed.map(({ text, system, calls, errors, example, ...figures }) => ({
+        ...{ statement: cut(text, 600), system: system || undefined, calls, errors },
+        ...{ totalMs: rounded(figures.totalSeconds * 1000), callsPerRequest: rounded(figures.callsPerRequest) },
+        ...{ p95Ms: rounded(figures.p95Seconds * 1000), isP95Estimate: figures.isP95Estimate || undefined, ...example },
+      })),
+      omitted: { statements: found.omitted + found.statements.length - listed.length },
+    };
+  },
+);
+
+const [conversationsMax, messagesMax] = [2, 8];
+
+/** The last messages of a span. Undefined if it has none. */
+async function lastMessages(source: Source, { traceId, spanId }: { traceId: string; spanId: string }) {
+  const { trace = {} } = await source.get<{ trace?: OtlpTrace }>(`api/v2/traces/${traceId}`, {});
+  const span = spanTree(trace).rows.find(({ id }) => id === spanId)?.span;
+  const messages = conversationOf(span ?? {}).map(({ role, parts }) => ({
+    role: cut(role, 50),
+    text: cut(parts.map(({ title, text }) => (title ? `${title}: ${text}` : text)).join('\n'), 400),
+  }));
+  return messages.length > 0 ? messages.slice(-messagesMax) : undefined;
+}
+
+const models = defineTool(
+  'models',
+  'The calls of a service to language models, by model and operation: tokens, durations, and the last messages of the newest call. "inputPerCallGrew" says that the prompt has at least doubled in the range.',
+  { service: serviceInput, ...filterInputs, ...rangeInputs },
+  async (call, { service, environment, namespace }) => {
+    const found = await loadModelCalls(filteredSource(call, { environment, namespace }), service, false);
+    const listed = found.models.map(async ({ model, operation, calls, errors, growth, example, ...figures }, i) => ({
+      ...{ model, operation: operation || undefined, calls, errors, p95Ms: rounded(figures.p95Seconds * 1000) },
+      ...{ inputTokens: rounded(figures.inputTokens), outputTokens: rounded(figures.outputTokens) },
+      inputPerCallGrew: growth && { from: rounded(growth[0]), to: rounded(growth[1]) },
+      ...{ ...example, traceql: figures.query },
+      lastMessages: example && i < conversationsMax ? await lastMessages(call, example) : undefined,
+    }));
+    return {
+      ...{ link: call.link('service', { name: service, environment, namespace }), note: found.message },
+      ...{ sampledIn: periodsOf(found.sample), models: await Promise.all(listed), omitted: { models: found.omitted } },
+    };
+  },
+);
+
+export const callTools = [statements, models];
