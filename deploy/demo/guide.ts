@@ -13,6 +13,8 @@ The shop is open, and some of its orders fail. Find out why in the console:
 
   ${http}/
 
+The page of cart has an exception for one customer. That of catalog has a query in a loop, and calls to a model.
+
 Some of what it sent:
 
   A trace (${visit.name}${visit.failed ? ', which failed' : ''}):

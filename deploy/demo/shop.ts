@@ -25,6 +25,8 @@ export interface Shop {
 }
 
 const PRODUCTS = ['coffee grinder', 'teapot', 'desk lamp', 'rucksack', 'globe', 'umbrella'];
+const CUSTOMERS = ['acme', 'globex', 'hooli', 'initech', 'stark', 'tyrell', 'wayne', 'wonka'];
+const WAREHOUSES = 6;
 
 function pick<T>(list: readonly T[]): T {
   return list[Math.floor(Math.random() * list.length)]!;
@@ -33,6 +35,7 @@ function pick<T>(list: readonly T[]): T {
 /** The fault takes this long to reach its full effect. */
 const FAULT_GROWTH_MS = 4 * 60_000;
 const CONNECTION_TIMEOUT_MS = 800;
+const MODEL_MS = 60;
 
 /**
  * The shop's services, all in this process. Times are simulated: a visit happens just before `now`. At `faultAtMs`, the
@@ -77,19 +80,57 @@ function browse(journey: Journey): Visit {
     (web) => {
       journey.call(web, 'catalog', 'GetProduct', { 'shop.product': product }, (catalog) => {
         journey.query(catalog, 'catalog', 'SELECT products', 'SELECT * FROM products WHERE name = $1');
+        for (let warehouse = 1; warehouse <= WAREHOUSES; warehouse++)
+          journey.query(catalog, 'catalog', 'SELECT stock', `SELECT count FROM stock WHERE warehouse = ${warehouse}`);
+        if (Math.random() < 0.2) journey.ask(catalog, 'catalog', recommendation(product));
         if (Math.random() < 0.3) journey.log('catalog', catalog, SeverityNumber.INFO, `"${product}" was looked at`);
       });
     },
   );
 }
 
+/** The attributes of a call to a language model that has used a tool. */
+function recommendation(product: string): Attributes {
+  const other = pick(PRODUCTS);
+  const says = (role: string, part: object) => ({ role, parts: [part] });
+  return {
+    'gen_ai.usage.input_tokens': 380 + Math.floor(Math.random() * 60),
+    'gen_ai.usage.output_tokens': 20 + Math.floor(Math.random() * 20),
+    'gen_ai.input.messages': JSON.stringify([
+      says('system', { type: 'text', content: 'Recommend one product of the shop, in one sentence.' }),
+      says('user', { type: 'text', content: `What goes well with the ${product}?` }),
+      says('assistant', { type: 'tool_call', id: 'call_1', name: 'bought_together', arguments: { product } }),
+      says('tool', { type: 'tool_call_response', id: 'call_1', response: [other] }),
+    ]),
+    'gen_ai.output.messages': JSON.stringify([says('assistant', { type: 'text', content: `Try the ${other}.` })]),
+  };
+}
+
+/** Throws for the one customer who has no plan. */
+function discountOf(customer: string): number {
+  const plan = customer === 'initech' ? undefined : { discount: 0.05 };
+  return plan!.discount;
+}
+
 function addToCart(journey: Journey): Visit {
+  const customer = pick(CUSTOMERS);
   const count = 1 + Math.floor(Math.random() * 3);
   return journey.run('POST /cart', { 'http.request.method': 'POST', 'http.route': '/cart' }, (web) => {
-    journey.call(web, 'cart', 'AddItem', { 'shop.product': pick(PRODUCTS), 'shop.count': count }, (cart) => {
-      journey.query(cart, 'cart', 'HSET', 'HSET cart:42 item 1');
-      journey.services.cart!.openCarts.add(Math.random() < 0.6 ? 1 : -1);
-    });
+    journey.call(
+      web,
+      'cart',
+      'AddItem',
+      { 'shop.product': pick(PRODUCTS), 'shop.count': count, 'customer.id': customer },
+      (cart) => {
+        try {
+          discountOf(customer);
+        } catch (error) {
+          journey.record(cart, error as Error);
+        }
+        journey.query(cart, 'cart', 'HSET', 'HSET cart:42 item 1');
+        journey.services.cart!.openCarts.add(Math.random() < 0.6 ? 1 : -1);
+      },
+    );
   });
 }
 
@@ -131,7 +172,7 @@ function charge(journey: Journey, payment: Context): void {
   journey.wait(CONNECTION_TIMEOUT_MS);
   const waiting = 10 + Math.floor(Math.random() * 30);
   const cause = `connection pool exhausted: 5 of 5 connections in use, ${waiting} requests waiting (db.pool.size=5)`;
-  journey.fail('payment', payment, `no database connection after ${CONNECTION_TIMEOUT_MS} ms`, cause);
+  journey.fail('payment', payment, new Error(`no database connection after ${CONNECTION_TIMEOUT_MS} ms`), cause);
 }
 
 /** A trace that is being created. Its clock runs from its beginning to now. */
@@ -179,16 +220,24 @@ class Journey {
     this.#span(parent, service, name, SpanKind.CLIENT, attributes, () => {});
   }
 
+  ask(parent: Context, service: string, attributes: Attributes): void {
+    const call = { 'gen_ai.operation.name': 'chat', 'gen_ai.request.model': 'shop-small', ...attributes };
+    this.#span(parent, service, 'chat shop-small', SpanKind.CLIENT, call, () => this.wait(MODEL_MS));
+  }
+
+  record(context: Context, error: Error): void {
+    trace.getSpan(context)!.recordException(error, this.#clockMs);
+  }
+
   log(service: string, context: Context, severityNumber: SeverityNumber, body: string): void {
     const severityText = SeverityNumber[severityNumber];
     this.services[service]!.logger.emit({ severityNumber, severityText, body, context, timestamp: this.#clockMs });
   }
 
-  fail(service: string, context: Context, message: string, cause: string): void {
+  fail(service: string, context: Context, error: Error, cause: string): void {
     this.failed = true;
-    const span = trace.getSpan(context)!;
-    span.setStatus({ code: SpanStatusCode.ERROR, message });
-    span.recordException(new Error(message), this.#clockMs);
+    trace.getSpan(context)!.setStatus({ code: SpanStatusCode.ERROR, message: error.message });
+    this.record(context, error);
     this.log(service, context, SeverityNumber.ERROR, cause);
   }
 

@@ -297,6 +297,18 @@ automountServiceAccountToken: false
 apiVersion: v1
 kind: ConfigMap
 metadata:
+  name: signaldb-limits
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: shared
+    app.kubernetes.io/version: "0.6.0"
+data:
+  limits.yaml: "defaults: {}"
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
   name: signaldb-config
   labels:
     app.kubernetes.io/name: signaldb
@@ -308,6 +320,7 @@ data:
     acceptor:
       connectionAgeMsMax: 300000
       drainMsMax: 60000
+      limitsFile: /etc/signaldb/limits/limits.yaml
       stopDelayMs: 10000
     auth:
       file: /etc/signaldb/auth/auth.yaml
@@ -701,7 +714,7 @@ spec:
         app.kubernetes.io/component: acceptor
         app.kubernetes.io/version: "0.6.0"
       annotations:
-        checksum/config: c81181ba3b5f0b405bde76db1639966ad39b6fa3fedc579f3847aa97b4869fe4
+        checksum/config: ec5cbfa5ea45fc6d07fae25511b04e95943699184f8dd124bad1afcbac14636c
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -758,6 +771,7 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
             - { name: auth, mountPath: /etc/signaldb/auth, readOnly: true }
+            - { name: limits, mountPath: /etc/signaldb/limits, readOnly: true }
             - { name: tmp, mountPath: /tmp }
             - { name: data, mountPath: /data }
       volumes:
@@ -765,6 +779,8 @@ spec:
           configMap: { name: signaldb-config }
         - name: auth
           secret: { secretName: signaldb-auth, defaultMode: 0440 }
+        - name: limits
+          configMap: { name: signaldb-limits }
         - name: tmp
           emptyDir: {}
       topologySpreadConstraints:

@@ -66,6 +66,18 @@ automountServiceAccountToken: false
 apiVersion: v1
 kind: ConfigMap
 metadata:
+  name: signaldb-limits
+  labels:
+    app.kubernetes.io/name: signaldb
+    app.kubernetes.io/instance: signaldb
+    app.kubernetes.io/component: shared
+    app.kubernetes.io/version: "0.6.0"
+data:
+  limits.yaml: "defaults: {}"
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
   name: signaldb-config
   labels:
     app.kubernetes.io/name: signaldb
@@ -76,6 +88,7 @@ data:
   config.yaml: |
     acceptor:
       connectionAgeMsMax: 300000
+      limitsFile: /etc/signaldb/limits/limits.yaml
       logBytesMax: 5033164800
       stopDelayMs: 10000
     auth:
@@ -243,7 +256,7 @@ spec:
         app.kubernetes.io/component: single
         app.kubernetes.io/version: "0.6.0"
       annotations:
-        checksum/config: 87241879e0c4d6ec09ed3296de9d372c8f030989bc9047d28c3844682077c73c
+        checksum/config: 2d67714d412a0f101bbff9b5ca1b372fb0a3d36240930bd90871f713ec1e4769
     spec:
       serviceAccountName: signaldb
       automountServiceAccountToken: false
@@ -298,6 +311,7 @@ spec:
           volumeMounts:
             - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
             - { name: auth, mountPath: /etc/signaldb/auth, readOnly: true }
+            - { name: limits, mountPath: /etc/signaldb/limits, readOnly: true }
             - { name: tmp, mountPath: /tmp }
             - { name: data, mountPath: /data }
       volumes:
@@ -305,6 +319,8 @@ spec:
           configMap: { name: signaldb-config }
         - name: auth
           secret: { secretName: signaldb-auth, defaultMode: 0440 }
+        - name: limits
+          configMap: { name: signaldb-limits }
         - name: tmp
           emptyDir: {}
       topologySpreadConstraints:

@@ -36,7 +36,8 @@ collect:
     resources: { requests: { cpu: 500m, memory: 2Gi }, limits: { memory: 4Gi } }
   monitorCollector:
     replicas: 2
-    resources: { requests: { cpu: 250m, memory: 1Gi }, limits: { memory: 2Gi } }
+    # During an outage, samples wait in memory.
+    resources: { requests: { cpu: 250m, memory: 1Gi }, limits: { memory: 4Gi } }
   alertmanager: { replicas: 2, separateNodes: true }
 monitoring:
   serviceMonitor: { enabled: true }

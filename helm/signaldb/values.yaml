@@ -107,6 +107,7 @@ collect:
     enabled: true
     matchLabels: {} # empty: all monitors
     secretNamespaces: [] # where monitors may use Secrets and ConfigMaps. The allocator can read all of them there
+    scrapeClasses: [] # that monitors can name, as in a Prometheus object: [{ name: mesh, relabelings: [] }]
     createDefinitions: true # of these kinds and PrometheusRule, if the cluster lacks them
     evaluateRules: auto # auto: the PrometheusRules that no running Prometheus selects. true: all. false: none
     image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0
@@ -223,7 +224,8 @@ auth:
   # Secret with the keys `auth.yaml` (docs/run/authentication.md), `cluster-key` (32 characters or more), `token` (for `helm test`) and `collector-token` (for `collect`).
   # Without it, the chart generates one with the accounts `admin`, `grafana` and `reader`, of which the last two only read, and keeps it over upgrades.
   existingSecret: ""
-  # Further accounts of the generated Secret, as in auth.yaml. The chart generates its keys NAME-password and NAME-token.
+  # Further accounts, as in auth.yaml. The chart generates the keys NAME-password and NAME-token.
+  # Beside existingSecret, the chart writes auth.yaml, and that Secret has all other keys: docs/operations/secure.md.
   users: [] # [{ name: alice, role: editor, teams: [shop] }]
   tokens: [] # [{ name: east, role: sender, tenants: [default] }]
   teams: [] # [{ name: shop, selectors: ['{namespace="shop"}'] }]: docs/run/teams.md

@@ -9,6 +9,11 @@
   for: 10m
   labels: { severity: warning }
   annotations: { summary: "Requests to {{ $labels.route }} of the {{ $labels.service }} fail" }
+- alert: SignalDBWritesRejected
+  expr: sum by (namespace, reason) (rate(signaldb_acceptor_refused_requests_total{reason=~"busy|no_memory|queue_full|log_full|no_space|rate_limited"}[2m])) > 0
+  for: 3m
+  labels: { severity: warning }
+  annotations: { summary: "{{ $value | humanize }} writes a second are rejected ({{ $labels.reason }}), so their senders have to retry" }
 - alert: SignalDBRowsNotCommitted
   expr: signaldb_acceptor_oldest_uncommitted_row_age_seconds > 600
   for: 5m
@@ -75,6 +80,10 @@
   expr: signaldb_acceptor_lost_records_total > 0
   labels: { severity: critical }
   annotations: { summary: "Up to {{ $value }} acknowledged requests are lost, as {{ $labels.pod }} found" }
+- alert: SignalDBMaintenanceBehind
+  expr: max by (namespace, pod, table, step) (signaldb_writer_maintenance_behind_seconds) > 7200
+  labels: { severity: warning }
+  annotations: { summary: "The step {{ $labels.step }} of the table {{ $labels.table }} has been behind for {{ $value | humanizeDuration }} at {{ $labels.pod }}" }
 - alert: SignalDBQueriesEnded
   expr: sum by (namespace, pod) (increase(signaldb_querier_sql_processes_ended_total[10m])) > 3
   labels: { severity: warning }
@@ -114,9 +123,9 @@
   labels: { severity: warning }
   annotations: { summary: "The namespace {{ $labels.source_namespace }} sends {{ $value | humanize }}B of {{ $labels.signal }} a second more than usual, so all {{ $labels.signal }} of the tenant {{ $labels.tenant }} will expire early" }
 - alert: SignalDBNamespaceOverQuota
-  expr: sum by (namespace, tenant, source_namespace, limit) (rate(signaldb_acceptor_namespace_rejected_total[5m])) > 0
+  expr: sum by (tenant, source_namespace, limit) (rate(signaldb_acceptor_namespace_rejected_total[5m])) > 0
   for: 1m
-  labels: { severity: warning }
+  labels: { severity: warning, namespace: "{{ $labels.source_namespace }}" }
   annotations: { summary: "The quota {{ $labels.limit }} rejects log lines and spans of the namespace {{ $labels.source_namespace }} in the tenant {{ $labels.tenant }}" }
 - alert: SignalDBRulesFail
   expr: sum by (namespace, tenant) (rate(signaldb_rule_evaluation_failures_total[10m])) > 0

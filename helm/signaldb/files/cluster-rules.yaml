@@ -237,6 +237,30 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Nothing scrapes the node {{ $labels.node }} any more"
+      # A Collector's own samples wait in its queue too, so this also finds one that is behind.
+      # The cluster's Collector sends the list of pods. If that ends, ClusterMetricsMissing fires.
+      - alert: CollectorSilent
+        expr: |
+          group by (cluster, namespace, pod) (
+            kube_pod_container_status_ready{job="kube-state-metrics", container="collector", pod=~".+-(node|cluster|monitor)-collector.+"} == 1
+            and on (cluster, namespace, pod) kube_pod_status_ready{job="kube-state-metrics", condition="true"} == 1
+            and on (cluster, namespace) up{job="signaldb-collector"}
+            unless on (cluster, namespace, pod) last_over_time(up{job="signaldb-collector"}[2m])
+          )
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The samples of {{ $labels.pod }} are late or missing, so alerts on its targets can't fire"
+      - alert: MonitorNotScraped
+        expr: |
+          group by (cluster, namespace, signaldb_monitor) (
+            label_join(signaldb_remote_monitor_generation{scrape!="false", app!~"kube-prometheus-stack-.*"}, "signaldb_monitor", "/", "kind", "namespace", "name")
+          )
+          unless on (cluster, signaldb_monitor) last_over_time(signaldb_remote_monitor_up[1h])
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "No target of {{ $labels.signaldb_monitor }} is scraped"
       # Whether the names end with _total depends on the Collector's version.
       - alert: CollectorDropsData
         expr: |

@@ -57,6 +57,7 @@ monitors:
   enabled: true
   matchLabels: {}
   secretNamespaces: []
+  scrapeClasses: []
   createDefinitions: true
   evaluateRules: auto
   image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0

@@ -63,9 +63,10 @@ groups:
     interval: 1m
     rules:
       # Many clusters hide these components, so they count only if they have responded. A silent cluster has its own alert.
+      # Each alert holds itself until its component is back.
       - alert: KubeAPIDown
         expr: |
-          max by (cluster) (max_over_time(up{job="apiserver"}[6h])) == 1
+          max by (cluster) (max_over_time(up{job="apiserver"}[6h]) or last_over_time(ALERTS{alertname="KubeAPIDown", alertstate="firing"}[6h])) == 1
           unless on (cluster) up{job="apiserver"} == 1
           and on (cluster) up{job="signaldb-collector"}
         for: 10m
@@ -73,7 +74,7 @@ groups:
         annotations: { summary: "No API server responds any more" }
       - alert: KubeSchedulerDown
         expr: |
-          max by (cluster) (max_over_time(up{job="kube-scheduler"}[6h])) == 1
+          max by (cluster) (max_over_time(up{job="kube-scheduler"}[6h]) or last_over_time(ALERTS{alertname="KubeSchedulerDown", alertstate="firing"}[6h])) == 1
           unless on (cluster) up{job="kube-scheduler"} == 1
           and on (cluster) up{job="signaldb-collector"}
         for: 10m
@@ -81,7 +82,7 @@ groups:
         annotations: { summary: "No scheduler responds any more" }
       - alert: KubeControllerManagerDown
         expr: |
-          max by (cluster) (max_over_time(up{job="kube-controller-manager"}[6h])) == 1
+          max by (cluster) (max_over_time(up{job="kube-controller-manager"}[6h]) or last_over_time(ALERTS{alertname="KubeControllerManagerDown", alertstate="firing"}[6h])) == 1
           unless on (cluster) up{job="kube-controller-manager"} == 1
           and on (cluster) up{job="signaldb-collector"}
         for: 10m
@@ -89,7 +90,7 @@ groups:
         annotations: { summary: "No controller manager responds any more" }
       - alert: KubeProxyDown
         expr: |
-          max by (cluster) (max_over_time(up{job="kube-proxy"}[6h])) == 1
+          max by (cluster) (max_over_time(up{job="kube-proxy"}[6h]) or last_over_time(ALERTS{alertname="KubeProxyDown", alertstate="firing"}[6h])) == 1
           unless on (cluster) up{job="kube-proxy"} == 1
           and on (cluster) up{job="signaldb-collector"}
         for: 10m
@@ -133,6 +134,13 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations: { summary: "{{ $value | humanizePercentage }} of the API server's requests have a certificate that expires within a week" }
+      - alert: KubeClientCertificateExpiration
+        expr: |
+          sum by (cluster) (rate(apiserver_client_certificate_expiration_seconds_bucket{le=~"86400(.0)?"}[5m]))
+          / sum by (cluster) (rate(apiserver_client_certificate_expiration_seconds_bucket{le="+Inf"}[5m])) > 0.01
+        for: 5m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $value | humanizePercentage }} of the API server's requests have a certificate that expires within a day" }
       - alert: KubeClientErrors
         expr: |
           sum by (cluster, job, instance) (rate(rest_client_requests_total{code=~"5..|<error>"}[5m]))
@@ -175,6 +183,13 @@ groups:
           / sum by (cluster, job, instance) (rate(etcd_disk_wal_fsync_duration_seconds_count[5m])) > 0.1
         for: 10m
         labels: { severity: warning }
+        annotations: { summary: "etcd at {{ $labels.instance }} needs {{ $value | humanizeDuration }} for a sync of its WAL" }
+      - alert: etcdHighFsyncDurations
+        expr: |
+          sum by (cluster, job, instance) (rate(etcd_disk_wal_fsync_duration_seconds_sum[5m]))
+          / sum by (cluster, job, instance) (rate(etcd_disk_wal_fsync_duration_seconds_count[5m])) > 0.25
+        for: 10m
+        labels: { severity: critical }
         annotations: { summary: "etcd at {{ $labels.instance }} needs {{ $value | humanizeDuration }} for a sync of its WAL" }
       - alert: etcdHighCommitDurations
         expr: |

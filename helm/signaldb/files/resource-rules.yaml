@@ -147,6 +147,15 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.device }} of {{ $labels.instance }} will run out of space within a day" }
+      - alert: NodeFilesystemSpaceFillingUp
+        expr: |
+          min by (cluster, instance, device) (
+            node_filesystem_avail_bytes{job="node-exporter", fstype!~"tmpfs|ramfs|overlay"} / node_filesystem_size_bytes < 0.15
+            and node_filesystem_avail_bytes + 4 * 3600 * deriv(node_filesystem_avail_bytes[1h]) < 0
+          )
+        for: 30m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.device }} of {{ $labels.instance }} will run out of space within four hours" }
       - alert: NodeFilesystemFilesFillingUp
         expr: |
           min by (cluster, instance, device) (
@@ -156,6 +165,15 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations: { summary: "{{ $labels.device }} of {{ $labels.instance }} will run out of inodes within a day" }
+      - alert: NodeFilesystemFilesFillingUp
+        expr: |
+          min by (cluster, instance, device) (
+            node_filesystem_files_free{job="node-exporter", fstype!~"tmpfs|ramfs|overlay"} / node_filesystem_files < 0.15
+            and node_filesystem_files_free + 4 * 3600 * deriv(node_filesystem_files_free[1h]) < 0
+          )
+        for: 30m
+        labels: { severity: critical }
+        annotations: { summary: "{{ $labels.device }} of {{ $labels.instance }} will run out of inodes within four hours" }
       - alert: NodeMemoryHighUtilization
         expr: min by (cluster, instance) (node_memory_MemAvailable_bytes{job="node-exporter"} / node_memory_MemTotal_bytes) < 0.1
         for: 15m
@@ -210,6 +228,11 @@ groups:
         expr: max by (cluster, instance) (node_filefd_allocated{job="node-exporter"} / node_filefd_maximum) > 0.8
         for: 15m
         labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors" }
+      - alert: NodeFileDescriptorLimit
+        expr: max by (cluster, instance) (node_filefd_allocated{job="node-exporter"} / node_filefd_maximum) > 0.9
+        for: 15m
+        labels: { severity: critical }
         annotations: { summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors" }
       - alert: NodeClockSkewDetected
         expr: max by (cluster, instance) (abs(node_timex_offset_seconds{job="node-exporter"})) > 0.1

@@ -63,7 +63,7 @@ writer.retentionBytesMax: { unit: bytes, default: 0, isInteger: true, minimum: 0
 writer.snapshotAgeMsMax: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 0 }
 writer.snapshotsHeldMax: { default: 5000, isInteger: true, minimum: 0 }
 writer.snapshotsMax: { default: 100, isInteger: true, minimum: 1 }
-writer.snapshotsMin: { default: 10, isInteger: true, minimum: 1 }
+writer.snapshotsMin: { isInteger: true, minimum: 1 }
 writer.deleteGraceMs: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 0 }
 writer.orphanAgeMsMin: { unit: milliseconds, default: 259200000, isInteger: true, minimum: 0 }
 writer.orphanIntervalMs: { unit: milliseconds, default: 86400000, isInteger: true, minimum: 0 }

@@ -20,7 +20,7 @@
 {{- $_ := set $config.router "anonymousMetricsPort" 9090 }}
 {{- $_ := set $config.router "anonymousMetricsTenant" (.Values.prometheusService.tenant | default "default") }}
 {{- end }}
-{{- if .Values.limits }}
+{{- if not ((.Values.config).acceptor).limitsFile }}
 {{- $_ := set $config.acceptor "limitsFile" "/etc/signaldb/limits/limits.yaml" }}
 {{- end }}
 {{- range $name, $value := include "signaldb.runnerSettings" . | fromYaml }}
@@ -68,9 +68,9 @@
 {{- toYaml $own }}
 {{- end }}
 
-{{/* { root, component }: whether its pods mount the file of `limits`. */}}
+{{/* { root, component }: whether its pods mount the file of `limits`. They do so without limits too, so that the first needs no restart. */}}
 {{- define "signaldb.readsLimits" -}}
-{{- if and .root.Values.limits (has .component (list "acceptor" "single")) }}true{{ end }}
+{{- if and (not ((.root.Values.config).acceptor).limitsFile) (has .component (list "acceptor" "single")) }}true{{ end }}
 {{- end }}
 
 {{/* The nodes of the control plane with their addresses. A pod's host name is its name among them. */}}

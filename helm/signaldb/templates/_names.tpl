@@ -100,3 +100,10 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 {{- define "signaldb.serviceHost" -}}
 {{ include "signaldb.fullname" .root }}-{{ .component }}.{{ .root.Release.Namespace }}.svc
 {{- end }}
+
+{{/* The Secret with only auth.yaml, if the values have the accounts and auth.existingSecret has their tokens and passwords. */}}
+{{- define "signaldb.authFileSecret" -}}
+{{- with .Values.auth }}
+{{- if and .existingSecret (or .users .tokens .teams (.oidc).issuer (.oidc).clientId (.oidc).mappings) }}{{ include "signaldb.fullname" $ }}-auth-file{{ end }}
+{{- end }}
+{{- end }}

@@ -46,6 +46,9 @@ files: [/etc/signaldb/pipelines]
 {{- if not (hasKey ((.Values.config).runner | default dict) "kubernetesChecks") }}
 kubernetesChecks: [AlertmanagerConfig, PodMonitor, Probe, {{ if $monitors.evaluateRules }}PrometheusRule, {{ end }}ScrapeConfig, ServiceMonitor]
 {{- end }}
+{{- with $monitors.matchLabels }}
+kubernetesMonitorLabels: [{{ range $name, $value := . }}{{ printf "%s=%s" $name $value | quote }}, {{ end }}]
+{{- end }}
 {{- with $monitors.secretNamespaces }}
 kubernetesSecretNamespaces: {{ toJson . }}
 {{- end }}

@@ -33,11 +33,7 @@
 {{- with .Values.auth.oidc }}
 {{- if and (or .issuer .existingSecret) (not $.Values.auth.enabled) }}
 {{- fail "auth.oidc is configured, but auth.enabled is false: set auth.enabled=true" }}
-{{- else if $.Values.auth.existingSecret }}
-{{- if or .issuer .clientId .mappings }}
-{{- fail "the chart can't change the file in auth.existingSecret: write the section oidc into its auth.yaml" }}
-{{- end }}
-{{- else if or .issuer .clientId .mappings .existingSecret }}
+{{- else if or .issuer .clientId .mappings (and .existingSecret (not $.Values.auth.existingSecret)) }}
 {{- if not (and .issuer .mappings (or .clientId (and .audience (not .existingSecret)))) }}
 {{- fail "auth.oidc needs issuer, mappings and clientId. Without the console's sign-in, audience can replace clientId" }}
 {{- end }}
@@ -60,9 +56,6 @@
 {{- include "signaldb.validateSettings" . }}
 {{- include "signaldb.validateRules" . }}
 {{- include "signaldb.validateDashboards" . }}
-{{- if and .Values.auth.teams (or .Values.auth.existingSecret (not .Values.auth.enabled)) }}
-{{- fail "auth.teams is added to the generated Secret: set auth.enabled=true without auth.existingSecret, or write the teams into your own auth.yaml" }}
-{{- end }}
 {{- $teams := list }}
 {{- range .Values.auth.teams }}
 {{- if has .name $teams }}{{ fail (printf "auth.teams has %q twice: remove one" .name) }}{{ end }}
@@ -74,8 +67,8 @@
 {{- if or $entry.write (eq (toString $entry.role) "sender") }}{{ fail (printf "a member of the team %q has write or the role sender: use the role reader or editor" .) }}{{ end }}
 {{- end }}
 {{- end }}
-{{- if and (or .Values.auth.users .Values.auth.tokens) (or .Values.auth.existingSecret (not .Values.auth.enabled)) }}
-{{- fail "auth.users and auth.tokens are added to the generated Secret: set auth.enabled=true without auth.existingSecret, or write them into your own auth.yaml" }}
+{{- if and (or .Values.auth.users .Values.auth.tokens .Values.auth.teams) (not .Values.auth.enabled) }}
+{{- fail "auth.users, auth.tokens and auth.teams need authentication: set auth.enabled=true" }}
 {{- end }}
 {{- if (.Values.central).existingSecret }}
 {{- fail "central.existingSecret has no effect without the address of the central SignalDB: set central.url" }}

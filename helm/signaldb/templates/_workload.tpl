@@ -165,7 +165,13 @@ spec:
       configMap: { name: {{ include "signaldb.fullname" $root }}-config }
     {{- if $root.Values.auth.enabled }}
     - name: auth
+      {{- with include "signaldb.authFileSecret" $root }}
+      projected:
+        sources: [{ secret: { name: {{ include "signaldb.authSecret" $root }} } }, { secret: { name: {{ . }} } }]
+        defaultMode: 0440
+      {{- else }}
       secret: { secretName: {{ include "signaldb.authSecret" $root }}, defaultMode: 0440 }
+      {{- end }}
     {{- end }}
     {{- with include "signaldb.oidcSecret" . }}
     - name: oidc

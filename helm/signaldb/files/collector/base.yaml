@@ -19,6 +19,8 @@ receivers:
 
 processors:
   memory_limiter: { check_interval: 1s, limit_percentage: 90, spike_limit_percentage: 15 }
+  # The exporter sends one item of its queue at a time, which keeps a series in order. Without batches, an item is one scrape.
+  batch/samples: { timeout: 2s, send_batch_size: 20000 }
   # Only the scopes that a target has named become labels.
   transform/scopes:
     metric_statements:

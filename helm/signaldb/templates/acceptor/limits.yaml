@@ -1,5 +1,5 @@
 {{- if include "signaldb.mode" . }}
-{{- with .Values.limits }}
+{{- with .Values.limits | default (dict "defaults" dict) }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -32,6 +32,11 @@
 {{- $_ := set $pipeline "processors" (append ($pipeline.processors | default list) $id) }}
 {{- end }}
 {{- end }}
+{{- with $pipeline := $config.service.pipelines.metrics }}
+{{- range list "transform/monitors" "batch/samples" }}
+{{- if hasKey $config.processors . }}{{ $_ := set $pipeline "processors" (append ($pipeline.processors | default list) . | uniq) }}{{ end }}
+{{- end }}
+{{- end }}
 {{- toYaml $config }}
 {{- end }}
 

@@ -50,7 +50,9 @@
     {{- /* Other parts have these metrics, and sums would count them twice. */}}
     {{- range list (list .coreDns "k8s_app" "kube-dns|coredns") (list .nodeExporter "app_kubernetes_io_name" "(prometheus-)?node-exporter") (list .kubeStateMetrics "app_kubernetes_io_name" "kube-state-metrics") }}
     {{- if (first .).enabled }}
-    - { action: drop, source_labels: [__meta_kubernetes_service_label_{{ index . 1 }}], regex: {{ last . | quote }} }
+    - action: drop
+      source_labels: [__meta_kubernetes_service_label_{{ index . 1 }}, __meta_kubernetes_pod_name, __meta_kubernetes_pod_label_signaldb_scrape]
+      regex: ({{ last . }});.+;(false)?
     {{- end }}
     {{- end }}
     {{- if .annotatedPods.enabled }}

@@ -23,6 +23,7 @@
 {{- $disabled := append ($collect.rules.disabled | default list) "SignalDBThroughputDegradation" }}
 {{- if not $collect.kubelet.enabled }}{{ $disabled = append $disabled "NodeMetricsMissing" }}{{ end }}
 {{- if not $collect.apiServer.enabled }}{{ $disabled = append $disabled "KubeAPIDown" }}{{ end }}
+{{- if not $collect.controlPlane.enabled }}{{ $disabled = concat $disabled (list "KubeSchedulerDown" "KubeControllerManagerDown" "KubeProxyDown") }}{{ end }}
 {{- if not $collect.rules.kubernetes }}{{ $disabled = append $disabled "TargetDown" }}{{ end }}
 {{- $unknown := $disabled }}
 {{- range $file := $files }}

@@ -8,8 +8,6 @@
 {{/* The values of `collect`: a selector of all monitors, except those whose targets other parts scrape, such as kube-prometheus-stack's. */}}
 {{- define "signaldb.monitorSelector" -}}
 {{- $scraped := list
-  (list .kubeStateMetrics "app.kubernetes.io/name" "kube-state-metrics")
-  (list .nodeExporter "app.kubernetes.io/name" "node-exporter" "prometheus-node-exporter")
   (list .kubelet "app" "kube-prometheus-stack-kubelet")
   (list .coreDns "app" "kube-prometheus-stack-coredns")
   (list .controlPlane "app" "kube-prometheus-stack-kube-scheduler" "kube-prometheus-stack-kube-controller-manager" "kube-prometheus-stack-kube-etcd" "kube-prometheus-stack-kube-proxy")
@@ -19,6 +17,30 @@
 {{- if (first .).enabled }}{{ $expressions = append $expressions (dict "key" (index . 1) "operator" "NotIn" "values" (slice . 2)) }}{{ end }}
 {{- end }}
 {{- dict "matchLabels" .monitors.matchLabels "matchExpressions" $expressions | toJson }}
+{{- end }}
+
+{{/* The values of `collect`: the rules of relabeling that run before those of each monitor. */}}
+{{- define "signaldb.monitorRelabelings" -}}
+relabelings:
+  # Monitors are usually written for Endpoints, but the allocator discovers EndpointSlices.
+  - action: labelmap
+    regex: __meta_kubernetes_endpointslice_(?:endpoint_)?(?:conditions_)?(node_name|hostname|ready|port_name|port_protocol|address_target_.+)
+    replacement: __meta_kubernetes_endpoint_$1
+  - { action: labelmap, regex: "__meta_kubernetes_endpointslice_((?:label|annotation).+)", replacement: __meta_kubernetes_endpoints_$1 }
+  - { action: labelmap, regex: __meta_kubernetes_endpointslice_label_kubernetes_io_service_name, replacement: __meta_kubernetes_endpoints_name }
+  # The Collector gets a monitor's targets from this URL. `job` wouldn't do, because a static target can set it.
+  - { action: replace, sourceLabels: [__meta_url], regex: '.*/jobs/(\w+)%2F([^%/]+)%2F([^%/]+).*', targetLabel: signaldb_monitor, replacement: $1/$2/$3 }
+  {{- range $part, $name := dict "nodeExporter" "(prometheus-)?node-exporter" "kubeStateMetrics" "kube-state-metrics" }}
+  {{- if (get $ $part).enabled }}
+  # Another pod of this exporter reports the same nodes or objects, and sums would count them twice.
+  - action: drop
+    sourceLabels: [__tmp_prometheus_job_name, __meta_kubernetes_pod_label_app_kubernetes_io_name, __meta_kubernetes_pod_label_signaldb_scrape]
+    regex: (service|pod)Monitor/.*;{{ $name }};(false)?
+  {{- end }}
+  {{- end }}
+metricRelabelings:
+  - { action: labeldrop, regex: signaldb_monitor }
+  {{- include "signaldb.keepJob" . | nindent 2 }}
 {{- end }}
 
 {{/* { root, component, collect, secretNamespaces } */}}
@@ -37,10 +59,19 @@ prometheus_cr:
   # Otherwise, whoever may create a monitor could have any file of the Collector sent to a target.
   deny_fs_access_through_sms: true
   secret_namespaces: {{ toJson .secretNamespaces }}
+  {{- $classes := .collect.monitors.scrapeClasses | default list }}
+  {{- $hasDefault := false }}
+  {{- range $classes }}{{ $hasDefault = or $hasDefault .default }}{{ end }}
+  {{- if not $hasDefault }}{{ $classes = append $classes (dict "name" "signaldb" "default" true) }}{{ end }}
+  {{- /* Monitors could name this class in earlier releases. */}}
+  {{- if not .collect.monitors.scrapeClasses }}{{ $_ := set (first $classes) "name" "default" }}{{ end }}
   scrape_classes:
-    - name: default
-      default: true
-      metricRelabelings: {{- include "signaldb.keepJob" . | nindent 8 }}
+    {{- range $class := $classes }}
+    {{- range $field, $rules := include "signaldb.monitorRelabelings" $.collect | fromYaml }}
+    {{- $_ := set $class $field (concat $rules (get $class $field | default list)) }}
+    {{- end }}
+    - {{ toJson $class }}
+    {{- end }}
   {{- range list "service_monitor" "pod_monitor" "probe" "scrape_config" }}
   {{ . }}_selector: {{ include "signaldb.monitorSelector" $.collect }}
   {{- end }}
