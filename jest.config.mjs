@@ -25,8 +25,10 @@ export default {
   testPathIgnorePatterns: ['/node_modules/', ...(isLong ? skipped : ['\\.long\\.test\\.ts$'])],
   moduleFileExtensions: ['ts', 'mjs', 'js', 'cjs', 'json', 'node'],
   transform: {},
+  cacheDirectory: '<rootDir>/node_modules/.cache/jest',
   testRunner: '<rootDir>/scripts/jest/run-test-file.mjs',
   testSequencer: '<rootDir>/scripts/jest/sequencer.mjs',
+  ...(isLong && process.env.RECORD_PASSES && { reporters: ['default', '<rootDir>/scripts/passes/reporter.ts'] }),
   // A long test may start a whole cluster of processes.
   maxWorkers: isLong ? 2 : '100%',
   // Only ends a test that hangs. A busy machine may take twenty times as long as an idle one.

@@ -9,9 +9,9 @@ import { startBrowser, Tab } from '../tests/interop/console/browser.ts';
 import { firstTraceId, startIn, storedIn } from './console/data.ts';
 import { draw } from './console/draw.ts';
 import { type ShownData, type View, viewsOf } from './console/views.ts';
+import type { System } from './kit/system.ts';
 import { cpuOf, untilIdle } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
-import type { System } from './system.ts';
 import { onCopy } from './week/on-copy.ts';
 import { requestsOf, secondsOf, type Week } from './week/requests.ts';
 

@@ -4,14 +4,14 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
+import { postUntilAccepted, protobufHeaders } from './kit/sender.ts';
+import { committed, pause, type System, type SystemOptions, startSystem } from './kit/system.ts';
 import { logRequests } from './logs/lines.ts';
 import { pointsPerPod, scrapes, seriesPerPod } from './metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, untilIdle } from './process-usage.ts';
 import { userPath } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { makeTraceRequests } from './spans.ts';
-import { committed, pause, type System, type SystemOptions, startSystem } from './system.ts';
 
 interface Load {
   readonly path: string;

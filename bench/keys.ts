@@ -5,7 +5,7 @@ import { parseArgs } from 'node:util';
 import { connectFlight, type FlightClient, recordBatchOf } from '@signaldb/flight';
 import { createFlightSqlClient, type FlightSqlClient } from '@signaldb/flight-sql';
 import { Field, Float64, Int64, type RecordBatch, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import { committed, pause, startSystem } from './system.ts';
+import { committed, pause, startSystem } from './kit/system.ts';
 
 const schema = new Schema([
   new Field('id', new Int64(), false),

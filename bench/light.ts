@@ -3,15 +3,15 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { signals } from '@signaldb/tables';
+import { postUntilAccepted, protobufHeaders } from './kit/sender.ts';
+import { committed, startSystem } from './kit/system.ts';
 import { startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
 import { peerNames, startPeer } from './metrics/databases.ts';
 import { pointsPerPod, scrapes, seriesPerPod } from './metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, memoryOf, peakMemoryOf } from './process-usage.ts';
 import { programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
-import { committed, startSystem } from './system.ts';
 
 const linesPerSecond = 667;
 const pods = 250;

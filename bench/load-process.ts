@@ -1,6 +1,6 @@
 // Sends the load from its own process. Takes its options as JSON in the first argument, and prints its report as JSON.
 // Without a number of requests, it sends until it is stopped.
-import { sendAll } from './otlp-sender.ts';
+import { sendAll } from './kit/grpc-sender.ts';
 import { makeTraceRequests } from './spans.ts';
 
 /** The options of the load process. */

@@ -5,10 +5,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { postUntilAccepted, protobufHeaders } from './kit/sender.ts';
 import { askEach, logqlPath } from './logs/ask.ts';
 import { startSignaldb } from './logs/databases.ts';
 import { type LineFormat, logRequests, logServices, rare } from './logs/lines.ts';
-import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { userPath } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 

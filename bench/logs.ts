@@ -5,15 +5,15 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { postUntilAccepted, protobufHeaders } from './kit/sender.ts';
+import { pause } from './kit/system.ts';
 import { askEach, type Range } from './logs/ask.ts';
 import { type Database, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
 import { questionsOf } from './logs/questions.ts';
-import { postUntilAccepted, protobufHeaders } from './post.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from './process-usage.ts';
 import { programAt, userPath } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';
-import { pause } from './system.ts';
 
 const linesPerSecond = 667;
 /** Queries of these other lines let V8 compile the code, and leave the measured lines out of all caches. */

@@ -2,11 +2,11 @@
 // PromQL. SignalDB and each peer in turn store the same samples, compact them, and get the same requests, with a restart before each question.
 import { parseArgs } from 'node:util';
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
+import { postUntilAccepted, protobufHeaders, uncompressed } from './kit/sender.ts';
 import { isEmpty, roughDifferenceOf } from './metrics/compare.ts';
 import { type Database, peerNames, startPeer, startSignaldb } from './metrics/databases.ts';
 import { type Question, questionsOf } from './metrics/questions.ts';
 import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders, uncompressed } from './post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf, untilIdle } from './process-usage.ts';
 import { programAt } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';

@@ -1,9 +1,11 @@
 // Runs everything except the router in this process, and gives access to the querier's own reader of tables.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { joinAsService } from '@signaldb/cluster';
 import { createInprocNetwork } from '@signaldb/flight';
+import { createManifestReader } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
 import { createLogger, createMetrics, createReadiness, createShutdown, loadConfig } from '@signaldb/runtime';
 import { createAcceptor } from '../services/acceptor/src/index.ts';
@@ -60,7 +62,14 @@ export async function openReader(flags: readonly string[] = []): Promise<OpenRea
   const access = new FileAccess({ origins, localFiles, caches: createCaches({ part: () => 128 << 20 }) });
   return {
     dir,
-    reader: createTableReader({ config: config.querier, catalog, store, access, peers, manifestBytesMax: 64 << 20 }),
+    reader: createTableReader({
+      config: config.querier,
+      catalog,
+      store,
+      access,
+      peers,
+      manifests: createManifestReader({ store }),
+    }),
     peers,
     writer,
     otlpGrpcUrl: `http://127.0.0.1:${acceptor.otlpGrpcPort}`,

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { pipelineClient, pipelineFile } from '../tests/system/pipeline-client.ts';
+import { committed, pause, type System, startSystem } from './kit/system.ts';
 import { cpuOf } from './process-usage.ts';
-import { committed, pause, type System, startSystem } from './system.ts';
 
 const commitIntervalMs = 5000;
 const rowsOfInsert = 1_000_000;

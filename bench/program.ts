@@ -1,8 +1,7 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
-import { waitFor } from './subjects/wait-for.ts';
+import { ServiceProcess } from '../tests/system/service-process.ts';
+import { supervise } from './kit/system.ts';
 
 /** A peer that runs. */
 export interface PeerProcess {
@@ -42,21 +41,15 @@ export async function launchPeer(
   args: readonly string[],
   readyUrl: string,
 ): Promise<Pick<PeerProcess, 'name' | 'pid' | 'end'>> {
-  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
-  const exit = once(child, 'exit');
-  let output = '';
-  child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
-  const end = async (signal: NodeJS.Signals = 'SIGTERM') => {
-    child.kill(signal);
-    await exit;
-  };
-  const isReady = async () => {
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${name} has ended:\n${output}`);
-    return (await fetch(readyUrl).catch(() => undefined))?.ok === true;
-  };
-  await waitFor(`the start of ${name}`, isReady).catch(async (error) => {
-    await end('SIGKILL');
-    throw error;
+  const peer = new ServiceProcess({
+    name,
+    command: program,
+    program: args[0]!,
+    args: args.slice(1),
+    cwd: '.',
+    readyUrl,
   });
-  return { name, pid: child.pid!, end };
+  peer.start();
+  await supervise(peer);
+  return { name, pid: peer.pid!, end: async (signal = 'SIGTERM') => void (await peer.kill(signal)) };
 }

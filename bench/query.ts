@@ -7,8 +7,8 @@
 // `-- --summaries` compares cold requests with and without summaries: see query/summaries.ts.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
+import { sendAll } from './kit/grpc-sender.ts';
 import { keepSending } from './load.ts';
-import { sendAll } from './otlp-sender.ts';
 import { peakMemoryOf, untilIdle } from './process-usage.ts';
 import { differences, type Summary } from './query/answers.ts';
 import { ask, type Measurement, measure, measureRepeated, type Response } from './query/measure.ts';

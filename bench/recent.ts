@@ -1,14 +1,12 @@
 // `npm run bench recent [-- --rounds 200 --spans 400000]`: how long a query takes to open the table of spans and to read those that were
 // acknowledged just before, when nothing else happens and during ingest at full rate. Without the router and the search itself.
-import { spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { readBatches } from '../services/querier/src/files/read-batches.ts';
 import { Outcome } from '../services/querier/src/query/outcome.ts';
-import type { LoadOptions } from './load-process.ts';
+import { pause } from './kit/system.ts';
+import { startLoad } from './load.ts';
 import { type OpenReader, openReader } from './open-reader.ts';
 import { makeTraceRequests } from './spans.ts';
-import { pause } from './system.ts';
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -38,24 +36,22 @@ async function idle(services: OpenReader, rounds: number): Promise<void> {
 }
 
 async function loaded(services: OpenReader, spans: number, batches: boolean): Promise<void> {
-  const options: LoadOptions = {
+  const load = await startLoad({
     url: services.otlpGrpcUrl,
     requests: spans / 500,
     spansPerRequest: 500,
     concurrency: 32,
     seed: batches ? 3 : 4,
     startTimeMs: Date.now() - 600_000,
-  };
-  const load = spawn(process.execPath, [join(import.meta.dirname, 'load-process.ts'), JSON.stringify(options)], {
-    stdio: ['pipe', 'pipe', 'inherit'],
   });
-  await new Promise((resolve) => load.stdout.once('data', resolve));
-  load.stdin.write('go\n');
+  let isSending = true;
+  const sent = load.run().finally(() => (isSending = false));
   const timesMs: number[] = [];
-  while (load.exitCode === null) {
+  while (isSending) {
     timesMs.push(await read(services, batches));
     await pause(20);
   }
+  await sent;
   print(`during ingest, ${batches ? 'rows in memory' : 'files cut for each query'}`, timesMs);
 }
 

@@ -5,12 +5,12 @@ import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual, parseArgs } from 'node:util';
 import { firstTraceId, startIn } from './console/data.ts';
+import { uncompressed } from './kit/sender.ts';
+import { emptyDiskCache } from './kit/system.ts';
 import { rare } from './logs/lines.ts';
-import { uncompressed } from './post.ts';
 import { untilIdle } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { type SlowStore, startSlowStore } from './slow-store.ts';
-import { emptyDiskCache } from './system.ts';
 import { requestsOf, secondsOf, type Week } from './week/requests.ts';
 import { copyData, maintain, storedWeek } from './week/stored.ts';
 

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startCluster } from '../tests/system/cluster.ts';
+import { pause } from './kit/system.ts';
 import { startLoad } from './load.ts';
 import { cpuOf } from './process-usage.ts';
-import { pause } from './system.ts';
 
 const spansPerRequest = 500;
 const acceptors = ['acceptor', 'acceptor-2', 'acceptor-3'] as const;

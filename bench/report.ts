@@ -42,3 +42,5 @@ export function summaryRows(times: readonly (readonly number[])[], width: number
 /** The value below which a share `q` of the values lies. NaN if there are none. */
 export const quantile = (values: readonly number[], q: number): number =>
   values.toSorted((a, b) => a - b)[Math.floor(q * (values.length - 1))] ?? Number.NaN;
+
+export const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a + b, 0);

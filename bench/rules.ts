@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { encodeRemoteWrite, remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
 import { readRules } from '@signaldb/rules';
-import { postUntilAccepted } from './post.ts';
+import { postUntilAccepted } from './kit/sender.ts';
 import { cpuOf, peakMemoryOf } from './process-usage.ts';
 import { programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';

@@ -1,7 +1,8 @@
 // The tests' S3 server, whose objects are plain files, behind a slow proxy.
+
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { openClusterStore } from '../tests/system/cluster-store.ts';
 import { type SlowProxy, startSlowProxy, storeEnvOf } from './slow-proxy.ts';
-import { freePorts } from './system.ts';
 
 export interface SlowStore extends SlowProxy, AsyncDisposable {
   /** The directory that has the objects as files. */

@@ -1,6 +1,3 @@
-// `npm run bench stops [-- writer writer+leader …] [--series 20000] [--log FILE]`: what clients that never retry notice
-// when one or two processes stop gracefully and start again. Exits with 1 if a request fails or takes over two seconds.
-import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -46,7 +43,6 @@ export async function main(args: string[]): Promise<void> {
   if (logFile) writeFileSync(logFile, '');
   const log = (name: string, line: string) => logFile && appendFileSync(logFile, `${name} ${line}\n`);
 
-  process.env.TEST_PROGRAMS ??= compilePrograms();
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-stops-'));
   const runners = cases.flat().includes('runner') ? 2 : 0;
   const system = await startRedundant({ dir, runners, series: Number(values.series), onLine: log });
@@ -71,15 +67,6 @@ export async function main(args: string[]): Promise<void> {
   }
   console.log(['', ...failures, `The longest request took ${longestMs} ms.`].join('\n'));
   if (failures.length > 0 || longestMs > delayMsMax) process.exitCode = 1;
-}
-
-/** Images have compiled programs. Starting the sources would take the cores from the other processes for seconds. */
-function compilePrograms(): string {
-  const root = join(import.meta.dirname, '..');
-  const dir = join(root, 'node_modules', '.cache', 'stops-programs');
-  rmSync(dir, { recursive: true, force: true });
-  execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'tests', dir]);
-  return dir;
 }
 
 const longest = (outcomes: readonly QueryOutcome[]): number =>

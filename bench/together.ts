@@ -1,31 +1,16 @@
-// All signals of a cluster at once, with the chart's rules and people querying, across the end of an hour. It fails if a
-// row is missing, or if a write, a panel or an evaluation has failed.
-import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// All signals of a cluster at once, with the chart's rules and people querying, across the end of an hour. Lines, spans
+// and scans may be shed. It fails if a sample, an evaluation or an acknowledged row is lost, or if a panel fails.
 import { parseArgs } from 'node:util';
-import { Worker } from 'node:worker_threads';
-import { cpuOf } from './process-usage.ts';
-import { userPath } from './program.ts';
+import { clockBackFlag, setClockBack } from './kit/clock.ts';
+import { signals, type Write } from './kit/collector.ts';
+import { type Installation, install, printRuleErrors, scrape } from './kit/installation.ts';
+import { audit, type Load, podsPerNode, sendLoad } from './kit/load.ts';
+import { type Asked, askUntil } from './kit/people.ts';
+import { pause } from './kit/system.ts';
 import { watchPss } from './pss.ts';
-import { figure, geometricMean, hardware, printTable, quantile } from './report.ts';
-import { pause } from './system.ts';
-import { clockBackFlag, setClockBack } from './together/clock.ts';
-import { type Installation, scrape, startChart, startSingle } from './together/installation.ts';
-import { type Asked, askUntil } from './together/people.ts';
-import type { Load, Writes } from './together/sender-thread.ts';
+import { figure, geometricMean, hardware, printTable, quantile, sum } from './report.ts';
 
 const MiB = 2 ** 20;
-const podsPerNode = 20;
-const lateSecondsMax = 60;
-/** Rules write series too. Their names have a colon, or are those of alerts. */
-const sentRows: Record<Load['signal'], string> = {
-  spans: 'traces',
-  lines: 'logs',
-  samples: "metrics_gauge WHERE name NOT LIKE '%:%' AND name NOT LIKE 'ALERTS%'",
-};
-const signals = Object.keys(sentRows) as Load['signal'][];
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -36,7 +21,7 @@ export async function main(args: string[]): Promise<void> {
       chart: { type: 'boolean', default: false },
       // Default: 200, or 50 with --chart.
       nodes: { type: 'string' },
-      // These three apply to the single process.
+      // These two apply to the single process.
       memory: { type: 'string', default: '2GiB' },
       checkout: { type: 'string' },
       'node-flag': { type: 'string', multiple: true, default: [] },
@@ -49,43 +34,14 @@ export async function main(args: string[]): Promise<void> {
   const clockBackMs = (Date.now() + minutes * 12_000) % 3_600_000;
   setClockBack(clockBackMs);
   const nodeFlags = [clockBackFlag(clockBackMs), ...values['node-flag']];
-  await using cleanUp = new AsyncDisposableStack();
-  const dir = await mkdtemp(join(tmpdir(), 'signaldb-together-'));
-  cleanUp.defer(() => rm(dir, { recursive: true, force: true }));
-  const single = { nodeFlags, ...(values.checkout && { checkout: userPath(values.checkout) }) };
-  const installation = await (values.chart ? startChart(dir, nodeFlags) : startSingle(dir, values.memory, single));
-  cleanUp.defer(() => installation.end());
+  await using installation = await install({ ...values, nodeFlags });
   const start = Math.ceil(Date.now() / 1000) + 3;
   await measure(installation, { url: installation.writeUrl, nodes, start, seconds: 60 * minutes, clockBackMs });
   console.log(`${nodes} nodes for ${minutes} minutes; ${hardware()}.`);
 }
 
-const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a + b, 0);
-
-async function send(load: Load): Promise<Writes> {
-  await using worker = new Worker(new URL('together/sender-thread.ts', import.meta.url), { workerData: load });
-  const signal = AbortSignal.timeout(1000 * (load.seconds + lateSecondsMax));
-  const [writes] = await once(worker, 'message', { signal }).catch((error) => {
-    throw signal.aborted ? new Error(`the ${load.signal} are more than ${lateSecondsMax} s behind their time`) : error;
-  });
-  return writes;
-}
-
-async function countRows({ queryUrl }: Installation, from: string): Promise<number> {
-  const response = await fetch(`${queryUrl}/api/sql`, { method: 'POST', body: `SELECT count(*) AS n FROM ${from}` });
-  if (!response.ok) throw new Error(`counting the rows of ${from} has failed: ${await response.text()}`);
-  return Number(((await response.json()) as { rows: { n: number }[] }).rows[0]!.n);
-}
-
-async function printRuleErrors({ queryUrl }: Installation): Promise<void> {
-  const response = await fetch(`${queryUrl}/prometheus/api/v1/rules?exclude_alerts=true`);
-  const { data } = (await response.json()) as { data: { groups: { rules: { name: string; lastError?: string }[] }[] } };
-  for (const { name, lastError } of data.groups.flatMap(({ rules }) => rules))
-    if (lastError) console.error(`${name}: ${lastError}`);
-}
-
-async function measure(installation: Installation, load: Omit<Load, 'signal'>): Promise<void> {
-  const cpuSeconds = (): number => sum(installation.pids.map((pid) => cpuOf(pid).total));
+async function measure(installation: Installation, load: Load): Promise<void> {
+  const { cpuSeconds } = installation;
   const cpuBefore = cpuSeconds();
   using memory = watchPss(() => installation.pids);
   using _progress = setInterval(async () => {
@@ -97,13 +53,16 @@ async function measure(installation: Installation, load: Omit<Load, 'signal'>): 
   const asked: Asked[] = [];
   const endMs = 1000 * (load.start + load.seconds);
   const [writes] = await Promise.all([
-    Promise.all(signals.map((signal) => send({ ...load, signal }))),
+    sendLoad(load),
     pause(60_000).then(() => askUntil(installation.queryUrl, podsPerNode * load.nodes, endMs, asked)),
   ]);
   const metric = await scrape(installation);
   const total = (name: string): number => sum(metric(name).values());
+  const unsent = (signal: string): number =>
+    sum(writes.map((one) => (one.signal === signal ? one.rows - one.accepted : 0)));
   const failures = {
-    'failed writes': sum(writes.map(({ failures }) => failures)),
+    'lost samples': unsent('samples'),
+    'invalid writes': writes.filter(({ isFinal, rows, accepted }) => isFinal && accepted < rows).length,
     'failed panels': asked.filter(({ kind, error }) => kind !== 'scan' && error).length,
     'failed evaluations': total('rule_evaluation_failures_total'),
     'missed evaluations of groups': total('rule_group_iterations_missed_total'),
@@ -114,29 +73,31 @@ async function measure(installation: Installation, load: Omit<Load, 'signal'>): 
     ['peak memory (PSS), MiB', figure(memory.peakBytes() / MiB)],
     ['evaluations of rules', figure(total('rule_evaluations_total'))],
     ...Object.entries(failures).map(([name, count]) => [name, String(count)]),
+    ['shed lines', String(unsent('lines'))],
+    ['shed spans', String(unsent('spans'))],
+    ['shed scans', String(asked.filter(({ kind, isShed }) => kind === 'scan' && isShed).length)],
     ...[...metric('memory_actions_total')].map(([action, count]) => [`memory: ${action}`, String(count)]),
   ]);
-  printWrites(writes);
+  printWrites(writes, load);
   printQueries(asked);
   if (sum(Object.values(failures)) > 0 || total('rule_evaluations_total') === 0) process.exitCode = 1;
-  for (const [i, signal] of signals.entries()) {
-    const [sent, stored] = [writes[i]!.rows, await countRows(installation, sentRows[signal])];
-    console.log(`${signal}: ${sent} sent, ${stored} stored`);
-    if (stored !== sent) process.exitCode = 1;
+  for (const signal of signals) {
+    const { text, holds } = await audit(installation.queryUrl, signal, writes);
+    console.log(`${signal}: ${text}`);
+    if (!holds) process.exitCode = 1;
   }
 }
 
-function printWrites(writes: readonly Writes[]): void {
-  const durations = writes.map(({ durationsMs }) => durationsMs);
-  const rowOf = (name: string, ms: readonly number[]) => [name, ...[0.5, 0.99, 1].map((q) => figure(quantile(ms, q)))];
+function printWrites(writes: readonly Write[], { start }: Load): void {
+  const rowOf = ([name, some]: [string, readonly Write[]]): string[] => {
+    const times = some.filter(({ isFinal }) => isFinal).map(({ ms }) => ms);
+    return [name, ...[0.5, 0.99, 1].map((q) => figure(quantile(times, q))), `${sum(some.map((one) => one.failures))}`];
+  };
   printTable([
-    ['writes, ms', 'median', 'p99', 'worst'],
-    ...signals.map((signal, i) => rowOf(signal, durations[i]!)),
-    rowOf('**all**', durations.flat()),
-    rowOf(
-      'all, after the first minute',
-      writes.flatMap(({ durationsMs, early }) => durationsMs.slice(early)),
-    ),
+    ['writes with their retries, ms', 'median', 'p99', 'worst', 'rejected attempts'],
+    ...[...Map.groupBy(writes, ({ signal }) => signal)].map(rowOf),
+    rowOf(['**all**', writes]),
+    rowOf(['all, after the first minute', writes.filter(({ atMs }) => atMs >= 1000 * (start + 60))]),
   ]);
 }
 

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { startCluster } from '../tests/system/cluster.ts';
-import { postUntilAccepted } from './post.ts';
+import { postUntilAccepted } from './kit/sender.ts';
 import { figure, printTable } from './report.ts';
 import { startSlowStore } from './slow-store.ts';
 

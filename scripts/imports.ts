@@ -41,6 +41,10 @@ const testFramework = '@jest/globals';
 const importPattern =
   /(?:^|\n)\s*(?:import|export)\s(?:[^'";]*?\sfrom\s)?['"]([^'"]+)['"]|\bimport\(\s*['"]([^'"]+)['"]\s*\)/g;
 
+/** The specifiers of a source's imports. */
+export const importsIn = (text: string): string[] =>
+  [...text.matchAll(importPattern)].map((match) => (match[1] ?? match[2])!);
+
 interface Package {
   readonly name: string;
   readonly layer: number;
@@ -161,7 +165,7 @@ function sourcesBelow(folder: string): Source[] {
     if (entry.isDirectory()) return skippedFolders.has(entry.name) ? [] : sourcesBelow(path);
     if (!entry.isFile() || !/\.(tsx?|mjs)$/.test(entry.name)) return [];
     const text = readFileSync(path, 'utf8');
-    return [{ path, text, imports: [...text.matchAll(importPattern)].map((match) => (match[1] ?? match[2])!) }];
+    return [{ path, text, imports: importsIn(text) }];
   });
 }
 
@@ -206,7 +210,7 @@ const isForDevelopment = (path: string): boolean => /\.test\.ts$|[\\/](testing|b
 const isBuiltAhead = (path: string): boolean =>
   /^packages[\\/]console[\\/]src[\\/]web(-build)?[\\/]|[\\/]threads[\\/]bundle-worker\.ts$/.test(path);
 
-const packageNameOf = (specifier: string): string =>
+export const packageNameOf = (specifier: string): string =>
   specifier
     .split('/')
     .slice(0, specifier.startsWith('@') ? 2 : 1)

@@ -1,78 +1,71 @@
 // The tests that a release has to pass besides .ci/run: npm run test:release -- --help
-import { execFileSync, spawnSync } from 'node:child_process';
-import { hash } from 'node:crypto';
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { notRunStatus } from '../tests/interop/suite.ts';
 import { readArguments } from './arguments.ts';
+import { narrowing, Passes, type Unit } from './passes/passes.ts';
+import { releaseParts } from './passes/release-parts.ts';
 
-/** The commands of each part, as arguments of `npm run`. */
-const parts: Readonly<Record<string, readonly string[]>> = {
-  long: ['test:long'],
-  interop: ['test:interop'],
-  simulate: ['simulate -- --seed 1 --histories 100', 'simulate:alerts'],
-  model: ['model -- --rounds 1 --readers --seed 1480091834'],
-  fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
-  chaos: ['chaos -- --faults 100 --minutes 20'],
-  divided: ['chaos -- --faults 30 --minutes 6 --target cluster --acceptors 3 --writers 2 --divided'],
-  soak: ['soak -- --minutes 20', 'soak -- --hostile --minutes 3'],
-  cluster: ['test:cluster'],
-};
+const parts = releaseParts([...new Passes().inputs.files]);
 
-const usage = `npm run test:release [-- [--continue] PART…]
+const usage = `npm run test:release [-- [--list] [--again] PART…]
 
-Runs the tests that take too long for .ci/run, or only the named parts. It continues after a failure, and lists the results at
-the end. A suite that can't run, because the path of a peer's program isn't set, is reported as not run. The part "cluster" needs Linux and root.
---continue leaves out what has passed on the same commit, with the same changes to it.
+Runs the tests that take too long for .ci/run, or only the named parts: ${Object.keys(parts).join(', ')}.
+It leaves out each file, suite and mode that has passed, here or in .ci/run, unless something that it reads has changed.
+It continues after a failure, and lists the results at the end. A suite that lacks the path of a peer's program is reported
+as not run. The part "cluster" needs Linux and root.
 
-${Object.entries(parts)
-  .flatMap(([part, commands]) =>
-    commands.map((command, i) => `  ${(i === 0 ? part : '').padEnd(10)}npm run ${command}`),
-  )
-  .join('\n')}`;
+  --list       only print the commands that would run
+  --again      also run what has passed
+  --continue   the default`;
 
-const { wanted, continues } = readArguments(usage, (args) => {
+const { wanted, list, again } = readArguments(usage, (args) => {
   const { positionals, values } = parseArgs({
     args,
-    options: { continue: { type: 'boolean' } },
+    options: { continue: { type: 'boolean' }, list: { type: 'boolean' }, again: { type: 'boolean' } },
     allowPositionals: true,
   });
   const unknown = positionals.find((part) => !Object.hasOwn(parts, part));
   if (unknown) throw new Error(`There is no part "${unknown}". There are: ${Object.keys(parts).join(', ')}`);
-  return { wanted: positionals.length > 0 ? positionals : Object.keys(parts), continues: values.continue };
+  return { wanted: positionals.length > 0 ? positionals : Object.keys(parts), ...values };
 });
 
-const root = join(import.meta.dirname, '..');
-
-/** Gives each interop suite a command of its own, so that the results name it. */
-function commandsOf(part: string): readonly string[] {
-  if (part !== 'interop') return parts[part]!;
-  const names = execFileSync(process.execPath, ['tests/interop/run.ts', '--list'], { cwd: root });
-  return String(names)
-    .trim()
-    .split('\n')
-    .map((name) => `test:interop -- ${name}`);
-}
-
-const git = (...args: string[]): string => String(spawnSync('git', args, { cwd: root, maxBuffer: 1 << 30 }).stdout);
-const codeId = hash('sha256', root + git('rev-parse', 'HEAD') + git('diff', 'HEAD')).slice(0, 16);
-const passedFile = join(homedir(), '.cache', 'signaldb', 'release-tests', codeId);
-mkdirSync(dirname(passedFile), { recursive: true });
-writeFileSync(passedFile, '', { flag: continues ? 'a' : 'w' });
-
-const passed = (): string => readFileSync(passedFile, 'utf8');
+/** These variables select a part of a suite or other programs. Such a pass must not be recorded. */
+const unset = [...narrowing, 'SHORT_TESTS', 'SKIP_TESTS', 'SKIP_SUITE', 'TEST_PROGRAMS'];
+const passed: string[] = [];
 const notRun: string[] = [];
 const failed: string[] = [];
-for (const command of wanted.flatMap(commandsOf)) {
-  if (passed().includes(`: npm run ${command}\n`)) continue;
+
+/** Returns whether the command has passed. */
+function run(command: string, files: readonly string[] = []): boolean {
   const began = performance.now();
-  const { status } = spawnSync('npm', ['run', ...command.split(' ')], { cwd: root, stdio: 'inherit' });
+  const { status } = spawnSync('npm', ['run', ...command.split(' '), ...files], {
+    cwd: join(import.meta.dirname, '..'),
+    stdio: 'inherit',
+    env: { ...process.env, RECORD_PASSES: '1', ...Object.fromEntries(unset.map((name) => [name, undefined])) },
+  });
   const seconds = Math.round((performance.now() - began) / 1000);
-  if (status === 0) appendFileSync(passedFile, `passed in ${seconds} s: npm run ${command}\n`);
+  if (status === 0) passed.push(`passed in ${seconds} s: npm run ${command}`);
   else if (status === notRunStatus && command.startsWith('test:interop')) notRun.push(`NOT RUN: npm run ${command}`);
   else failed.push(`FAILED in ${seconds} s: npm run ${command}`);
+  return status === 0;
 }
-console.log(`\n${passed()}${[...notRun, ...failed].join('\n')}`);
+
+function runPart(part: string, units: readonly Unit[], passes: Passes): void {
+  // One run of Jest takes all files, and records them itself.
+  if (part === 'long') run('test:long', ['--', '--runTestsByPath', ...units.map(({ entries }) => entries[0]!)]);
+  else for (const unit of units) passes.record(unit, { hasPassed: run(unit.command) });
+}
+
+for (const part of wanted) {
+  const passes = new Passes();
+  const units = parts[part]!;
+  const due = units.filter((unit) => again || !passes.has(unit));
+  if (due.length < units.length)
+    passed.push(`passed before: ${units.length - due.length} of ${units.length} in ${part}`);
+  if (list) for (const { command } of due) console.log(`npm run ${command}`);
+  else if (due.length > 0) runPart(part, due, passes);
+}
+if (!list) console.log(['', ...passed, ...notRun, ...failed].join('\n'));
 process.exitCode = failed.length > 0 ? 1 : 0;

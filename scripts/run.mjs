@@ -7,18 +7,31 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { superviseChild, watchCaller } from './caller.mjs';
 import { nodePackages, requireSupportedPlatform } from './platform.mjs';
+import { temporaryFolderInMemory } from './temporary-folder.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const inRoot = (...parts) => join(root, ...parts);
 
 const jest = ['node_modules/jest/bin/jest.js'];
+// A worker keeps all modules loaded, so each full collection is dear. And most code runs too briefly to repay TurboFan.
+const quickTestFlags = [
+  '--external-memory-accounted-in-global-limit',
+  '--initial-old-space-size=768',
+  '--min-semi-space-size=32',
+  '--no-flush-bytecode',
+  '--single-threaded-gc',
+  '--invocation-count-for-maglev=2000',
+  '--invocation-count-for-turbofan=30000',
+  // The services set this flag when they start. After a change of its flags, V8 rejects all cached code.
+  '--expose-gc',
+];
 
 const tasks = {
   // The flags are explained in server-flags.ts. The compiled program follows them.
   start: JSON.parse(readFileSync(inRoot('scripts', 'server-flags.json'), 'utf8')),
   // The same program from its sources, for its commands: npm run signaldb -- logs list
   signaldb: ['services/signaldb/src/main.ts'],
-  test: jest,
+  test: [...quickTestFlags, ...jest],
   'test:long': jest,
   'test:interop': ['tests/interop/run.ts'],
   'test:cluster': ['tests/cluster/main.ts'],
@@ -132,6 +145,7 @@ function runTask() {
       NODE_COMPILE_CACHE: inRoot('node_modules', '.cache', 'compiled'),
       ...process.env,
       SIGNALDB_CALLER_DIR: callerDir,
+      ...(name === 'test' && temporaryFolderInMemory()),
       ...(name === 'test:long' && { TEST_SELECTION: 'long' }),
     },
   });

@@ -21,8 +21,8 @@ export async function writeSharedEntries({ name, source, dist, stems }: SharedEn
   for (const file of globSync('**/*.js', { cwd: dist }).sort()) hash.update(readFileSync(join(dist, file)));
   const key = `${name} ${hash.digest('hex').slice(0, 16)}`;
   for (const stem of stems) {
-    // The other entries export parts of the main one, so they have to come from its copy.
-    const loaded = stem === 'index' ? stems : [stem];
+    // The other entries export parts of the main one, so they have to come from its copy. So do the errors it throws.
+    const loaded = stem === 'index' || stem === 'error' ? stems : [stem];
     const values = Object.keys(await import(join(source, 'src', `${stem}.ts`)));
     const lines = [
       '// A program may contain several copies of this package. All of them export the values of the first one.',

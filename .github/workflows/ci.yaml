@@ -57,4 +57,8 @@ jobs:
       - run: npm run images -- --registry "$REGISTRY" --platform linux/amd64,linux/arm64 -- --push
         env:
           BUILDX_BUILDER: ${{ steps.buildx.outputs.name }}
+      # Argo CD and Flux read charts from a registry. An image is named signaldb too, so the chart has a path of its own.
+      - uses: azure/setup-helm@v4
+      - run: helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$GH_TOKEN"
+      - run: helm push dist/release/signaldb-chart-*.tgz "oci://$REGISTRY/charts"
       - run: gh release create "$GITHUB_REF_NAME" dist/release/* --verify-tag --notes-file dist/release/CHANGELOG.md

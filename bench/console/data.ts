@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
+import { postUntilAccepted, protobufHeaders } from '../kit/sender.ts';
+import { committed, type System, startSystem } from '../kit/system.ts';
 import { logRequests } from '../logs/lines.ts';
 import { pointsPerPod, scrapes, seriesPerPod } from '../metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders } from '../post.ts';
 import { untilIdle } from '../process-usage.ts';
 import { makeTraceRequests } from '../spans.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, type System, startSystem } from '../system.ts';
 
 export interface Sizes {
   readonly spans: number;

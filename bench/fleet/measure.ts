@@ -1,6 +1,6 @@
 // Runs one store through the phases of the benchmark: ingest, a restart if asked for, and the queries.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from '../process-usage.ts';
 import { watchPss } from '../pss.ts';
 import type { Alternation } from './alternation.ts';

@@ -2,7 +2,7 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
-import { protobufHeaders } from '../post.ts';
+import { protobufHeaders } from '../kit/sender.ts';
 import { bounds, type Family, type Labels, seriesPerHistogram } from './families.ts';
 import type { Source, Target } from './source.ts';
 import { compress, Gap, type Template, TemplateWriter } from './template.ts';
@@ -97,7 +97,12 @@ function eachSeries(
       }
 }
 
-function writeSample(writer: TemplateWriter, position: number, { offsetMs }: Target, isStale: boolean): void {
+export function writeSample(
+  writer: TemplateWriter,
+  position: number,
+  { offsetMs }: Pick<Target, 'offsetMs'>,
+  isStale: boolean,
+): void {
   const sample = writer.open(2);
   writer.tag(1, 1);
   if (isStale) writer.fixed64(2, 0x7ff0_0000);

@@ -1,6 +1,6 @@
 // Sends a stream over a few lasting connections, as the shards of Prometheus' remote write do.
-import { Agent, request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isTransient, postUntilAccepted, type Reply } from '../kit/sender.ts';
 import { protocols } from './protocols.ts';
 import { fleetStream, type StreamOptions } from './stream.ts';
 
@@ -30,30 +30,17 @@ const retryMsMax = 120_000;
 export async function sendStream(stream: StreamOptions, options: SendOptions): Promise<Sent> {
   const { urls, senders, connections, isRealTime } = options;
   let turn = 0;
-  const agent = new Agent({ keepAlive: true });
   const sent: Sent = { samples: 0, bytes: 0, failedRequests: 0, delayMsMax: 0 };
   let isOver = false;
-  const post = (url: string, headers: Record<string, string>, body: Buffer) =>
-    new Promise<{ status: number; text: string }>((resolve) => {
-      const fail = (error: Error) => resolve({ status: 503, text: error.message });
-      const call = request(url, { method: 'POST', agent, headers, timeout: retryMsMax }, (response) => {
-        let text = '';
-        response.on('data', (chunk) => (text += chunk)).on('error', fail);
-        response.on('end', () => resolve({ status: response.statusCode!, text }));
-      });
-      call.on('timeout', () => call.destroy(new Error('no response')));
-      call.on('error', fail).end(body);
-    });
-  const deliver = async (shard: number, body: Buffer) => {
+  const send = (shard: number, body: Buffer) => {
     const url = urls[turn++ % urls.length]!;
     const headers = { ...protocols[stream.protocol].headers, 'x-signaldb-sender': `sender-${shard % senders}` };
-    for (const deadline = Date.now() + retryMsMax; ; await sleep(retryPauseMs)) {
-      const { status, text } = await post(url, headers, body);
-      if (status < 300) return;
+    const deadline = Date.now() + retryMsMax;
+    const retry = (reply: Reply) => {
       sent.failedRequests++;
-      if ((status < 500 && status !== 429) || Date.now() > deadline || isOver)
-        throw new Error(`a request to ${url} failed with ${status}: ${text.slice(0, 500)}`);
-    }
+      return isTransient(reply) && Date.now() < deadline && !isOver ? retryPauseMs : undefined;
+    };
+    return postUntilAccepted(url, headers, body, { retry, timeout: retryMsMax });
   };
   try {
     let isFirstRound = true;
@@ -64,7 +51,7 @@ export async function sendStream(stream: StreamOptions, options: SendOptions): P
           if (isOver) return;
           const bytes = await body();
           if (isRealTime && dueMs > Date.now()) await sleep(dueMs - Date.now());
-          await deliver(shard, bytes);
+          await send(shard, bytes);
           sent.samples += samples;
           sent.bytes += bytes.length;
           if (isRealTime && !isFirstRound) sent.delayMsMax = Math.max(sent.delayMsMax, Date.now() - dueMs);
@@ -77,6 +64,5 @@ export async function sendStream(stream: StreamOptions, options: SendOptions): P
     return sent;
   } finally {
     isOver = true;
-    agent.destroy();
   }
 }

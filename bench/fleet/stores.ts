@@ -4,10 +4,10 @@ import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type StartClusterOptions, startCluster } from '../../tests/system/cluster.ts';
+import type { Cluster, StartClusterOptions } from '../../tests/system/cluster.ts';
 import { compileServices } from '../../tests/system/programs.ts';
+import { launch, type SystemOptions, startSystem } from '../kit/system.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
-import { type SystemOptions, startSystem } from '../system.ts';
 
 export interface Store {
   /** All its processes. */
@@ -69,16 +69,13 @@ export function processCluster(
 ): StartStore {
   // Acceptors that start before the last writer move their WALs before the stream begins.
   const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
-  let stopped: Awaited<ReturnType<typeof startCluster>> | undefined;
+  let stopped: Cluster | undefined;
   const programs = checkout ? compileServicesOf(checkout) : compileServices();
   return async (dir) => {
     // After a restart, each process has the same address.
     for (const process of stopped?.processes.values() ?? []) process.start();
-    const cluster = stopped ?? (await startCluster({ ...counts, dir, flags, programs, ports: 'free' }));
-    await cluster.ready().catch(async (error) => {
-      await cluster.stop('SIGKILL');
-      throw error;
-    });
+    await stopped?.ready();
+    const cluster = stopped ?? (await launch({ ...counts, dir, flags, programs }));
     await sleep(balanceMs);
     const portsOf = (role: string) =>
       [...cluster.processes.keys()].filter((name) => name.startsWith(role)).map(cluster.portsOf);

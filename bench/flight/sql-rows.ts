@@ -2,9 +2,9 @@
 // They take turns.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { startSystem } from '../kit/system.ts';
 import { cpuOf, peakMemoryOf } from '../process-usage.ts';
 import { markdown } from '../report.ts';
-import { startSystem } from '../system.ts';
 import { Peer } from './peers.ts';
 import { spreadOf, spreadText } from './spread.ts';
 

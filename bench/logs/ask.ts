@@ -1,5 +1,5 @@
 // Asks SignalDB in LogQL and VictoriaLogs in LogsQL for the same result, and compares their responses.
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
 import { runTimeMsOf } from '../process-usage.ts';
 
 /** Unix times and a step, in seconds. Both ends are multiples of the step. */

@@ -5,12 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { sideFileOf } from '@signaldb/tables';
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
+import { committed, type System, startSystem } from '../kit/system.ts';
 import { untilIdle } from '../process-usage.ts';
 import { launchPeer, type PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, freePorts, type System, startSystem } from '../system.ts';
 import type { LogServer } from './ask.ts';
 
 export interface Database extends LogServer {

@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { sideFileOf, sortedRunOf } from '@signaldb/tables';
+import { committed, folderBytes, type System, startSystem } from '../kit/system.ts';
 import { cpuOf } from '../process-usage.ts';
 import { launchPeer, type PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
 
 export interface Database {
   readonly name: string;

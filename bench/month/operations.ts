@@ -5,8 +5,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startBrowser, Tab } from '../../tests/interop/console/browser.ts';
 import { draw } from '../console/draw.ts';
+import { committed, countRows, type System } from '../kit/system.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, type System } from '../system.ts';
 import { sendRows } from './requests.ts';
 import { day, type Grid, gridsOf, hour, idOf, lineOf, type Month, orderOf, sumOver } from './rows.ts';
 
@@ -22,12 +22,7 @@ export interface Place {
 /** Rejects if it fails or has a wrong result. */
 export type Operation = (place: Place) => Promise<void>;
 
-async function countOf({ tempoUrl }: System, rows: string): Promise<number> {
-  const response = await fetch(`${tempoUrl}/api/sql`, { method: 'POST', body: `SELECT count(*) AS n FROM ${rows}` });
-  const text = await response.text();
-  assert(response.ok, text);
-  return Number(JSON.parse(text).rows[0].n);
-}
+const countOf = ({ tempoUrl }: System, rows: string): Promise<number> => countRows(tempoUrl, rows);
 
 /** Sends a line of this moment, and returns it. */
 async function sendLine(system: System): Promise<string> {

@@ -1,6 +1,6 @@
 // The queries of `npm run bench month`, each with its right result.
 import { deepStrictEqual } from 'node:assert';
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
 import {
   day,
   durationUsOf,

@@ -1,9 +1,9 @@
 // Sends the month's rows by OTLP and remote write.
 import { WireWriter } from '@signaldb/otlp';
 import { encodeRemoteWrite, remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
-import { postUntilAccepted, protobufHeaders } from '../post.ts';
+import { postUntilAccepted, protobufHeaders } from '../kit/sender.ts';
+import { committed } from '../kit/system.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed } from '../system.ts';
 import {
   day,
   durationUsOf,

@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { committed, type System, startSystem } from '../kit/system.ts';
 import { untilIdle } from '../process-usage.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, type System, startSystem } from '../system.ts';
 import { commitEachRequest, keepFiles, sendDay, sendDense } from './requests.ts';
 import { gridsOf, hour, type Month } from './rows.ts';
 

@@ -1,4 +1,4 @@
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
 import { cpuOf } from '../process-usage.ts';
 import type { Subject } from '../subjects/subject.ts';
 import type { Question } from './questions.ts';

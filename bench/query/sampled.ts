@@ -1,8 +1,9 @@
 // `npm run bench query -- --sampled`: compare() with and without the hint `sample`, over the spans of `--scan`. A burst
 // in 4 % of their time has about half of all errors.
+
+import { committed } from '../kit/system.ts';
 import { figure, hardware, printTable } from '../report.ts';
 import { burstMessage } from '../spans.ts';
-import { committed } from '../system.ts';
 import { askOnce, type ScanOptions, startWithSpans } from './scan.ts';
 import type { Series } from './sql-checks.ts';
 

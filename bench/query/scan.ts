@@ -3,12 +3,12 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { sendAll } from '../otlp-sender.ts';
+import { sendAll } from '../kit/grpc-sender.ts';
+import { committed, type System, startSystem } from '../kit/system.ts';
 import { cpuOf, peakMemoryOf } from '../process-usage.ts';
 import { figure, hardware, printTable } from '../report.ts';
 import { makeTraceRequests, type TraceRequestsOptions } from '../spans.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, type System, startSystem } from '../system.ts';
 import { ask, type Response } from './measure.ts';
 import {
   type Check,

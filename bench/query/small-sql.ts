@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { cacheDir } from '../../tests/interop/iceberg-venv.ts';
 import { pythonVenv } from '../../tests/interop/python-venv.ts';
 import { adbcPackages, Peer } from '../flight/peers.ts';
+import { startSystem } from '../kit/system.ts';
 import { runTimeMsOf } from '../process-usage.ts';
 import { figure } from '../report.ts';
-import { startSystem } from '../system.ts';
 
 const statementsPerRound = 300;
 /** V8 compiles during these. */

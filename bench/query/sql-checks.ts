@@ -1,5 +1,5 @@
 // Checks responses of the Tempo API against SQL. DuckDB reads the same rows, and shares no code with the TraceQL engine.
-import { uncompressed } from '../post.ts';
+import { uncompressed } from '../kit/sender.ts';
 import { differences, type Summary, searchLimit } from './answers.ts';
 
 /** Runs a statement, and returns the body of the response. */

@@ -1,11 +1,11 @@
 // `npm run bench query -- --summaries`: metrics and lists of spans, before and after maintenance has built their summaries.
 // Each request follows a restart of its own, and is compared with SQL.
 import { globSync } from 'node:fs';
+import { startSystem } from '../kit/system.ts';
 import { untilIdle } from '../process-usage.ts';
 import { figure, hardware, printTable } from '../report.ts';
 import type { TraceRequestsOptions } from '../spans.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { startSystem } from '../system.ts';
 import { ask } from './measure.ts';
 import type { Question } from './questions.ts';
 import { storeSpans, withoutMaintenance } from './scan.ts';

@@ -2,7 +2,7 @@ import { execFile, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts } from '../system.ts';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { type Cluster, type Member, memberNames } from './cluster.ts';
 import { encodePut } from './put-message.ts';
 

@@ -1,8 +1,8 @@
 import { fork } from 'node:child_process';
 import { join } from 'node:path';
 import { connectRaftClient } from '@signaldb/raft';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { serverFlags } from '../../scripts/server-flags.ts';
-import { freePorts } from '../system.ts';
 import { type Cluster, type Member, memberNames, type Writer } from './cluster.ts';
 import { encodePut } from './put-message.ts';
 

@@ -2,8 +2,8 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { startSystem } from '../kit/system.ts';
 import { type Database, startPeer } from '../metrics/databases.ts';
-import { startSystem } from '../system.ts';
 
 export interface Evaluator extends Pick<Database, 'name' | 'pid' | 'remoteWriteUrl' | 'apiUrl' | 'stop'> {
   /** Replaces its rules. */

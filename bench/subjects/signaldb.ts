@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { committed, folderBytes, type System, type SystemOptions, startSystem } from '../system.ts';
+import { committed, folderBytes, type System, type SystemOptions, startSystem } from '../kit/system.ts';
 import type { Subject } from './subject.ts';
 import { waitFor } from './wait-for.ts';
 

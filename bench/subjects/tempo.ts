@@ -4,8 +4,9 @@ import { glob, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
+import { folderBytes } from '../kit/system.ts';
 import { launchPeer } from '../program.ts';
-import { folderBytes, freePorts } from '../system.ts';
 import type { Subject } from './subject.ts';
 import { waitFor } from './wait-for.ts';
 

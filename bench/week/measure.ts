@@ -1,9 +1,10 @@
 // The measurements of `npm run bench week`. Times are those that a client waits, in milliseconds.
+
+import { postUntilAccepted, protobufHeaders, uncompressed } from '../kit/sender.ts';
+import { pause, type System } from '../kit/system.ts';
 import { logRequests } from '../logs/lines.ts';
-import { postUntilAccepted, protobufHeaders, uncompressed } from '../post.ts';
 import type { PeerProcess } from '../program.ts';
 import { figure, geometricMean, quantile } from '../report.ts';
-import { pause, type System } from '../system.ts';
 import { scan } from './logql.ts';
 import { type Asked, type Panel, type Range, rangeBefore } from './panel.ts';
 import { requestsOf, type Signal, secondsOf, send, sendToPeer, type Week } from './requests.ts';

@@ -1,8 +1,8 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { type System, type SystemOptions, startSystem } from '../kit/system.ts';
 import { untilIdle } from '../process-usage.ts';
 import { startSlowStore } from '../slow-store.ts';
-import { type System, type SystemOptions, startSystem } from '../system.ts';
 import { copyData, originalOf, restoreOriginal } from './stored.ts';
 
 /** Starts SignalDB on a copy of the data. With `latencyMs`, the tables are in an S3 server that is so much slower. */

@@ -1,8 +1,8 @@
 // The spans, log lines and samples of a week, as OTLP requests. The same arguments give the same bytes.
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
+import { postUntilAccepted, protobufHeaders } from '../kit/sender.ts';
 import { logRequests } from '../logs/lines.ts';
 import { type ScrapeOptions, scrapes, seriesPerPod } from '../metrics/scrapes.ts';
-import { postUntilAccepted, protobufHeaders } from '../post.ts';
 import type { PeerProcess } from '../program.ts';
 import { makeTraceRequests } from '../spans.ts';
 

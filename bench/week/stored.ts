@@ -6,12 +6,12 @@ import { basename, dirname, join, relative } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { startIn } from '../console/data.ts';
+import { protobufHeaders } from '../kit/sender.ts';
+import type { System } from '../kit/system.ts';
 import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
-import { protobufHeaders } from '../post.ts';
 import { untilIdle } from '../process-usage.ts';
 import type { PeerProcess } from '../program.ts';
-import type { System } from '../system.ts';
 import { requestsOf, type Signal, secondsOf, send, sendToPeer, signals, sparseTenant, type Week } from './requests.ts';
 
 export const peers = {

@@ -6,11 +6,11 @@ import { connect, type SignaldbClient } from '@signaldb/client';
 import { type Catalog, createRestCatalogClient } from '@signaldb/iceberg';
 import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
 import { loadConfig } from '@signaldb/runtime';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { type SignaldbConfig, signaldbConfig } from '../../services/signaldb/src/index.ts';
 import { startCluster } from '../../tests/system/cluster.ts';
 import { openClusterStore } from '../../tests/system/cluster-store.ts';
 import { cpuOf } from '../process-usage.ts';
-import { freePorts } from '../system.ts';
 
 export interface Subject {
   readonly db: SignaldbClient;

@@ -82,9 +82,17 @@
   series:
     - node_filesystem_avail_bytes 140|140-1
     - node_filesystem_size_bytes 1000
+- alert: NodeFilesystemSpaceFillingUp
+  series:
+    - node_filesystem_avail_bytes 140-0.2|140-1
+    - node_filesystem_size_bytes 1000
 - alert: NodeFilesystemFilesFillingUp
   series:
     - node_filesystem_files_free 140|140-1
+    - node_filesystem_files 1000
+- alert: NodeFilesystemFilesFillingUp
+  series:
+    - node_filesystem_files_free 140-0.2|140-1
     - node_filesystem_files 1000
 - alert: NodeMemoryHighUtilization
   series:
@@ -125,6 +133,10 @@
 - alert: NodeFileDescriptorLimit
   series:
     - node_filefd_allocated 50|90
+    - node_filefd_maximum 100
+- alert: NodeFileDescriptorLimit
+  series:
+    - node_filefd_allocated 85|95
     - node_filefd_maximum 100
 - alert: NodeClockSkewDetected
   series:
@@ -217,6 +229,10 @@
   series:
     - apiserver_client_certificate_expiration_seconds_bucket{le="604800"} 4|0+9
     - apiserver_client_certificate_expiration_seconds_bucket{le="+Inf"} 9+100
+- alert: KubeClientCertificateExpiration
+  series:
+    - apiserver_client_certificate_expiration_seconds_bucket{le="86400"} 4|0+9
+    - apiserver_client_certificate_expiration_seconds_bucket{le="+Inf"} 9+100
 - alert: KubeClientErrors
   series:
     - rest_client_requests_total{code="503"} 0+1|0+20
@@ -242,6 +258,10 @@
 - alert: etcdHighFsyncDurations
   series:
     - etcd_disk_wal_fsync_duration_seconds_sum 0+1|0+20
+    - etcd_disk_wal_fsync_duration_seconds_count 0+100
+- alert: etcdHighFsyncDurations
+  series:
+    - etcd_disk_wal_fsync_duration_seconds_sum 0+20|0+30
     - etcd_disk_wal_fsync_duration_seconds_count 0+100
 - alert: etcdHighCommitDurations
   series:

@@ -11,7 +11,7 @@ test.each(file.cases)('$name', async (one) => {
   expect(await runTestCase(one, file, groups)).toEqual([]);
 });
 
-test.each(['missing-data', 'recording-rules'])('%s.test.yaml', async (name) => {
+test.each(['missing-data', 'missing-components', 'recording-rules'])('%s.test.yaml', async (name) => {
   const tests = readTestFile(read(`${name}.test.yaml`))!;
   const tested = readRules(read(tests.ruleFiles[0]!)).map(({ definition }) => definition);
   for (const one of tests.cases) expect(await runTestCase(one, tests, tested)).toEqual([]);
@@ -61,11 +61,15 @@ test.each(usualRules.map((rule, i) => [rule.alert, rule, cases[i]!] as const))(
 test.each([
   ['SignalDBNamespaceFloods', 'source_namespace', 'flood'],
   ['SignalDBNamespaceOverQuota', 'source_namespace', 'flood'],
+  ['SignalDBWritesRejected', 'reason', 'busy'],
   ['SignalDBAccountExpires', 'account', 'soon'],
+  ['SignalDBMaintenanceBehind', 'step', 'compaction'],
 ])('%s names only the cause', async (name, label, cause) => {
   const own = plainYaml(parseYaml(read('../../helm/signaldb/files/alerts.yaml'))!) as { alert: string; expr: string }[];
   const series = Object.entries({
     writer_retention_bytes_max: '864000x60',
+    'writer_maintenance_behind_seconds{step="compaction"}': '4000+60x60',
+    'writer_maintenance_behind_seconds{step="roll-ups"}': '0+60x60',
     'acceptor_accepted_bytes_total{signal="logs"}': '0+6000x49 300000+17000x10',
     'acceptor_namespace_bytes_total{signal="logs", source_namespace="large"}': '0+6000x49 300000+8000x10',
     'acceptor_namespace_bytes_total{signal="logs", source_namespace="flood"}': '_x50 0+9000x10',
@@ -73,6 +77,9 @@ test.each([
     'acceptor_namespace_bytes_total{signal="traces", source_namespace="small"}': '_x50 0+60x10',
     'acceptor_namespace_rejected_total{source_namespace="flood"}': '0+1x60',
     'acceptor_namespace_rejected_total{source_namespace="earlier"}': '5x60',
+    'acceptor_refused_requests_total{reason="busy"}': '0+1x60',
+    'acceptor_refused_requests_total{reason="invalid"}': '0+1x60',
+    'acceptor_refused_requests_total{reason="no_memory"}': '5x60',
     'auth_account_expiration_timestamp_seconds{account="soon"}': '1000000x60',
     'auth_account_expiration_timestamp_seconds{account="later"}': '2000000x60',
     'auth_account_expiration_timestamp_seconds{account="former"}': '-100000x60',

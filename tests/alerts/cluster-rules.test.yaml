@@ -235,6 +235,34 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, integration: slack }
             exp_annotations: { summary: "Alertmanager can't notify by slack" }
+  - name: a ready Collector that is silent, beside one that sends and one on a lost node
+    input_series:
+      - { series: 'kube_pod_container_status_ready{container="collector", job="kube-state-metrics", namespace="a", pod="s-monitor-collector-1"}', values: 1x10 }
+      - { series: 'kube_pod_status_ready{condition="true", job="kube-state-metrics", namespace="a", pod="s-monitor-collector-1"}', values: 1x10 }
+      - { series: 'kube_pod_container_status_ready{container="collector", job="kube-state-metrics", namespace="a", pod="s-node-collector-1"}', values: 1x10 }
+      - { series: 'kube_pod_status_ready{condition="true", job="kube-state-metrics", namespace="a", pod="s-node-collector-1"}', values: 1x10 }
+      - { series: 'kube_pod_container_status_ready{container="collector", job="kube-state-metrics", namespace="a", pod="s-node-collector-2"}', values: 1x10 }
+      - { series: 'kube_pod_status_ready{condition="true", job="kube-state-metrics", namespace="a", pod="s-node-collector-2"}', values: 0x10 }
+      - { series: 'up{job="signaldb-collector", namespace="a", pod="s-monitor-collector-1"}', values: 1x1 }
+      - { series: 'up{job="signaldb-collector", namespace="a", pod="s-node-collector-1"}', values: 1x10 }
+    alert_rule_test:
+      - alertname: CollectorSilent
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { severity: critical, namespace: a, pod: s-monitor-collector-1 }
+            exp_annotations: { summary: "The samples of s-monitor-collector-1 are late or missing, so alerts on its targets can't fire" }
+  - name: a monitor that is scraped only in another cluster
+    input_series:
+      - { series: 'signaldb_remote_monitor_generation{cluster="eu", kind="probe", namespace="a", name="b"}', values: 1x15 }
+      - { series: 'signaldb_remote_monitor_generation{cluster="eu", kind="probe", namespace="a", name="c", scrape="false"}', values: 1x15 }
+      - { series: 'signaldb_remote_monitor_generation{cluster="us", kind="probe", namespace="a", name="b"}', values: 1x15 }
+      - { series: 'signaldb_remote_monitor_up{cluster="us", signaldb_monitor="probe/a/b"}', values: 0x15 }
+    alert_rule_test:
+      - alertname: MonitorNotScraped
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: eu, namespace: a, signaldb_monitor: probe/a/b }
+            exp_annotations: { summary: "No target of probe/a/b is scraped" }
   - name: a failed Job counts until its CronJob succeeds
     input_series:
       - { series: 'kube_job_failed{job="kube-state-metrics", namespace="a", job_name="j", condition="true"}', values: 1x10 }

@@ -35,7 +35,7 @@ export class SimulatedData {
     }
   }
 
-  query({ expr, timeMs, view, lookbackMs: freshMs = lookbackMs }: RuleQuery, askedMs: number): Sample[] {
+  query({ expr, timeMs, view }: RuleQuery, askedMs: number): Sample[] {
     const seen = this.#views.get(view ?? '') ?? { nowMs: askedMs, writes: this.#writes };
     if (view) this.#views.set(view, seen);
     const { nowMs, writes } = seen;
@@ -57,7 +57,7 @@ export class SimulatedData {
       if (!this.firstMs.has(gauge.group)) this.firstMs.set(gauge.group, timeMs);
       return byHost((host) =>
         gauge.evaluate({
-          scrape: scrapesAt(this.#scenario, host, timeMs, { sentMs, freshMs }),
+          scrape: scrapesAt(this.#scenario, host, timeMs, sentMs),
           recorded: (metric) => lastOf(metric, host)?.value as number | undefined,
         }),
       );

@@ -64,16 +64,11 @@ export const gaugeRules: readonly GaugeRule[] = [
   },
 ];
 
-/** The scrapes of a host up to a time, of which those after `sentMs` haven't arrived. A query sees the last `freshMs`. */
-export function scrapesAt(
-  { spikes }: Scenario,
-  host: string,
-  timeMs: number,
-  { sentMs = Infinity, freshMs = Infinity } = {},
-): HostData['scrape'] {
+/** The scrapes of a host up to a time, of which those after `sentMs` haven't arrived. */
+export function scrapesAt({ spikes }: Scenario, host: string, timeMs: number, sentMs = Infinity): HostData['scrape'] {
   return (age) => {
     const atMs = timeMs - (timeMs % scrapeMs) - age * scrapeMs;
-    if (atMs > sentMs || timeMs - atMs >= freshMs) return undefined;
+    if (atMs > sentMs) return undefined;
     return spikes[host]!.some((spike) => isDuring(spike, atMs)) ? 9 : 1;
   };
 }

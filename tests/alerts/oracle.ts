@@ -22,6 +22,8 @@ export interface Delivery {
   readonly receiver: 'webhook' | 'alertmanager';
   readonly alert: string;
   readonly host: string | undefined;
+  readonly signal: string | undefined;
+  readonly description: string | undefined;
   readonly atMs: number;
   readonly isFiring: boolean;
   readonly startsAtMs: number;
@@ -263,8 +265,12 @@ function* differencesFromPrometheus(scenario: Scenario, { deliveries, data }: Ob
 /** A long silence of all senders raises SignalDB's own alert, and nothing short does. */
 function* wrongAlarms({ faults }: Scenario, { deliveries }: Observations): Generator<string> {
   const alarms = deliveries.filter(({ alert, isFiring }) => alert === 'SignalDBRulesWaiting' && isFiring);
+  if (alarms.some(({ description }) => !description?.includes('10.0.0.'))) yield 'an alert names no silent sender';
+  if (alarms.length > 0 && !faults.some(cutsOffSenders)) yield 'false alert about silent senders';
   const outage = faults.find(({ kind }) => kind === 'ingress-down');
   if (!outage || faults.some(({ kind }) => kind === 'receiver-down' || kind === 'queriers-down')) return;
+  const signals = alarms.filter(({ receiver }) => receiver === 'webhook').map(({ signal }) => signal);
+  if (new Set(signals).size < signals.length) yield 'second alert about the senders of one signal';
   const lengthMs = outage.toMs - outage.fromMs;
   if (lengthMs > silenceMsMax && !alarms.some(({ atMs }) => atMs <= outage.fromMs + silenceMsMax))
     yield 'no alert says that the senders are silent';

@@ -26,8 +26,8 @@ export const plantedBugs: Readonly<Record<string, AlertBug>> = {
   },
   'failed-message-blocks-others': {
     file: `${runner}/notifier.ts`,
-    from: 'this.#fresh = messagesOf(kind, fresh)',
-    to: 'this.#fresh = messagesOf(kind, failures.size > 0 ? [] : fresh)',
+    from: 'this.#enqueue(fresh)',
+    to: 'this.#enqueue(failures.size > 0 ? [] : fresh)',
     violation: /(lost|late) page/,
   },
   'ended-alert-is-dropped': {
@@ -49,10 +49,16 @@ export const plantedBugs: Readonly<Record<string, AlertBug>> = {
     to: 'const settleMsMax = 60_000',
     violation: /(lost|late) page/,
   },
+  'ended-senders-are-awaited': {
+    file: 'packages/pipelines/rules/src/watermark/tenant-watermarks.ts',
+    from: 'if (!hasRouter)',
+    to: 'if (true)',
+    violation: /(lost|late) page/,
+  },
   'absence-during-outage': {
     file: `${evaluate}/evaluation.ts`,
-    from: 'mayBeHole ?',
-    to: 'false ?',
+    from: 'forMs = mayBeHole',
+    to: 'forMs = false',
     violation: /false page/,
     firstSeed: 4,
   },

@@ -42,6 +42,8 @@ export type Fault = Span &
     | { readonly kind: 'delete'; readonly group: string }
   );
 
+const changes = ['none', 'end', 'scale-down', 'come-and-go', 'gateway'] as const;
+
 export interface Scenario {
   readonly seed: number;
   readonly runners: number;
@@ -61,6 +63,8 @@ export interface Scenario {
   /** No rule reads these two senders. The eager one returns first after an outage. */
   readonly bystanderDiesAtMs: number | undefined;
   readonly hasEagerSender: boolean;
+  /** What the senders of most rows do on an ordinary day. It excuses no delay. */
+  readonly change: { readonly kind: (typeof changes)[number]; readonly fromMs: number };
 }
 
 /** The group `limited` allows this many alerts, and has one host more. */
@@ -178,7 +182,20 @@ export function scenarioOf(seed: number): Scenario {
   if (!faults.some((fault) => stopsRunners(fault) || stopsIngestion(fault))) faults.push(...badHourOf(random));
   const bystanderDiesAtMs = random.chance(0.3) ? spanOf(random, [1, 10], [0, 0]).fromMs : undefined;
   const senders = { dropsHeartbeats, bystanderDiesAtMs, hasEagerSender: random.chance(0.5) };
-  return { seed, runners, rules, conditions, recordingIntervalMs, slowRules, poison, faults, spikes, ...senders };
+  const change = { kind: random.pick(changes), fromMs: spanOf(random, [1, 9], [0, 0]).fromMs };
+  return {
+    seed,
+    runners,
+    rules,
+    conditions,
+    recordingIntervalMs,
+    slowRules,
+    poison,
+    faults,
+    spikes,
+    change,
+    ...senders,
+  };
 }
 
 export const isDuring = ({ fromMs, toMs }: Span, timeMs: number): boolean => fromMs <= timeMs && timeMs < toMs;

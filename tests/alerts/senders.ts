@@ -2,6 +2,7 @@
 import { Arrivals } from '../../services/acceptor/src/arrivals.ts';
 import {
   cutsOffSenders,
+  endMs,
   isDuring,
   minute,
   type Scenario,
@@ -40,6 +41,27 @@ interface Sender {
   readonly diesAtMs?: number | undefined;
 }
 
+/** The workers that come and end. None does so near an outage, after which rules would rightly wait for it. */
+function workersOf({ change: { kind, fromMs } }: Scenario, silences: readonly Span[], firstMs: number): Sender[] {
+  const everyMs = 5 * second;
+  const calm = (timeMs: number): number => {
+    const near = silences.find((one) => one.fromMs - minute < timeMs && timeMs < one.toMs + minute);
+    return near ? calm(near.toMs + minute) : timeMs - (timeMs % everyMs);
+  };
+  const workers = (length: number, sinceMs: number, untilMs: number): Sender[] =>
+    Array.from({ length }, () => ({
+      signal: 'metrics',
+      everyMs,
+      rows: 500,
+      sentMs: calm(sinceMs),
+      diesAtMs: calm(untilMs),
+    }));
+  if (kind === 'end') return workers(5, firstMs, fromMs);
+  if (kind === 'scale-down') return [...workers(6, firstMs, fromMs), ...workers(1, firstMs, endMs)];
+  if (kind !== 'come-and-go') return [];
+  return [0, 5, 10].flatMap((at) => workers(5, fromMs + (at - 2) * minute, fromMs + at * minute));
+}
+
 export class SimulatedAcceptor {
   readonly #scenario: Scenario;
   readonly #silences: readonly Span[];
@@ -58,6 +80,7 @@ export class SimulatedAcceptor {
       { ...metrics, diesAtMs: scenario.bystanderDiesAtMs },
       ...(scenario.hasEagerSender ? [{ ...metrics, isEager: true }] : []),
       { ...metrics, signal: 'logs', everyMs: batchMs },
+      ...workersOf(scenario, this.#silences, this.#nowMs),
     ];
   }
 
@@ -79,12 +102,21 @@ export class SimulatedAcceptor {
     this.#arrivals = faults.some(stopsIngestion) ? undefined : this.#running();
     if (faults.some(cutsOffSenders)) return;
     const isBackingOff = this.#silences.some((silence) => isDuring(silence, nowMs));
+    const { kind, fromMs } = this.#scenario.change;
+    const hasGateway =
+      kind === 'gateway' && nowMs >= Math.max(fromMs, ...this.#silences.map(({ toMs }) => toMs + minute));
     for (const [i, sender] of this.#senders.entries()) {
       const { signal, everyMs, sentMs, diesAtMs = Infinity } = sender;
       const newestMs = nowMs - (nowMs % everyMs);
-      if (newestMs === sentMs || nowMs >= diesAtMs || (isBackingOff && !sender.isEager)) continue;
+      if (newestMs <= sentMs || nowMs >= diesAtMs || (isBackingOff && !sender.isEager)) continue;
       const rows = sender.rows * (sender.drops ? 1 : (newestMs - sentMs) / everyMs);
-      this.#running().add({ tenant: 'default', signal, origin: `10.0.0.${i}`, rows, newestMs });
+      this.#running().add({
+        tenant: 'default',
+        signal,
+        origin: hasGateway ? 'gateway' : `10.0.0.${i}`,
+        rows,
+        newestMs,
+      });
       sender.sentMs = newestMs;
     }
   }

@@ -38,6 +38,7 @@ interface Runner {
 
 interface PostedAlert {
   readonly labels: Record<string, string>;
+  readonly annotations: Record<string, string>;
   readonly status?: string;
   readonly startsAt: string;
   readonly endsAt: string;
@@ -263,13 +264,15 @@ class World {
       if (this.#has((fault) => fault.kind === 'receiver-down' && fault.receiver === kind))
         throw new Error('no connection');
       const atMs = this.#timeline.now;
-      for (const { labels, status, startsAt, endsAt } of alerts) {
+      for (const { labels, annotations, status, startsAt, endsAt } of alerts) {
         const endsAtMs = Date.parse(endsAt);
         const isFiring = status ? status === 'firing' : endsAtMs > atMs;
         this.seen.deliveries.push({
           receiver: kind,
           alert: labels.alertname!,
           host: labels.host,
+          signal: labels.signal,
+          description: annotations.description,
           atMs,
           isFiring,
           startsAtMs: Date.parse(startsAt),

@@ -145,9 +145,12 @@ type PushedTable = Required<CheckedLedger> & Pick<PushLoadOptions, 'encode' | 'd
 
 function pushedTables(routers: string, dividedSenders: readonly string[]): PushedTable[] {
   const idColumn = 'value::BIGINT::VARCHAR';
+  // Senders that catch up after a fault can raise the built-in alert, whose series are in the same tenant.
+  const ownRows = "name IN ('signaldb_flood', 'ALERTS', 'ALERTS_FOR_STATE')";
+  const gauges = { name: 'metrics_gauge', idColumn, ownRows };
   return [
     { table: { name: 'logs', idColumn: 'body' }, encode: lokiPush, language: logql(routers, '{job="chaos"}') },
-    { table: { name: 'metrics_gauge', idColumn }, encode: remoteWrite, language: promql(routers, 'chaos_sample') },
+    { table: gauges, encode: remoteWrite, language: promql(routers, 'chaos_sample') },
     { table: { name: 'metrics_sum', idColumn }, encode: otlpSums, language: promql(routers, 'chaos_point') },
   ].map((each) => ({ ...each, ledger: createLedger(), ...(each.encode !== lokiPush && { dividedSenders }) }));
 }

@@ -10,7 +10,7 @@ import { readArguments } from '../../scripts/arguments.ts';
 import { condaProgram } from '../interop/conda-tool.ts';
 import { cacheDir as interopDir } from '../interop/iceberg-venv.ts';
 import { skaffoldProgram } from '../interop/peers.ts';
-import { modes, type Trial, trials } from './acceptance/modes.ts';
+import { modeNames, modes, type Trial, trials } from './acceptance/modes.ts';
 import { step } from './acceptance/report.ts';
 import { operatorDefinitions } from './images/collectors.ts';
 import { buildImages, trustOfNpm } from './images/images.ts';
@@ -20,7 +20,6 @@ import type { InsideOptions } from './inside.ts';
 import { gatewayApi, prepareMachine } from './programs.ts';
 
 const cacheDir = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'signaldb-cluster');
-const modeNames = ['collect', 'switch', 'small-volume', 'skaffold', ...Object.keys(modes)];
 const usage = `npm run test:cluster -- [flags]
 
 Starts a Kubernetes cluster with two nodes in namespaces of this machine, builds the images, and tries each mode of the Helm

@@ -6,6 +6,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { interopSuite, passesToRecord } from '../../scripts/passes/passes.ts';
 import { cacheDir } from './iceberg-venv.ts';
 import { notRunStatus, type Suite } from './suite.ts';
 
@@ -13,7 +14,9 @@ import { notRunStatus, type Suite } from './suite.ts';
 const releaseSuites = [
   'adbc',
   'adbc-go',
+  'applications',
   'azure',
+  'chart-collector',
   'grpc',
   'iceberg-java',
   'iceberg-kit',
@@ -37,14 +40,10 @@ const releaseSuites = [
   'upgrade',
 ];
 
-async function loadSuites(): Promise<Suite[]> {
-  const folder = join(import.meta.dirname, 'suites');
-  const files = (await readdir(folder)).filter((file) => file.endsWith('.ts')).sort();
-  return Promise.all(files.map((file) => import(join(folder, file)) as Promise<Suite>));
-}
-
 /** The errors of the suites that have failed, by their names. */
 const errors = new Map<string, string>();
+
+const passes = passesToRecord();
 
 /** Each suite has a process of its own, because some measure their memory. */
 async function runSuite({ name }: Suite): Promise<void> {
@@ -55,30 +54,33 @@ async function runSuite({ name }: Suite): Promise<void> {
   child.on('message', (error) => errors.set(name, String(error)));
   const [code, signal] = await once(child, 'close');
   if (code !== 0 && !errors.has(name)) errors.set(name, `its process ended with ${signal ?? `exit code ${code}`}`);
+  passes?.record(interopSuite(name), { hasPassed: code === 0, isShortRun: flags.length > 0 });
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
   console.log(code === 0 ? `${name}: passed in ${seconds} s` : `${name}: FAILED\n${errors.get(name)}`);
 }
 
-const suites = await loadSuites();
-const quickSuites = suites.map(({ name }) => name).filter((name) => !releaseSuites.includes(name));
+const folder = join(import.meta.dirname, 'suites');
+const suites = (await readdir(folder)).sort().flatMap((file) => /(.*)\.ts$/.exec(file)?.[1] ?? []);
+const quickSuites = suites.filter((name) => !releaseSuites.includes(name));
 const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': releaseSuites };
 const args = process.argv.slice(2).filter((arg) => arg !== '--list' && arg !== '--short');
 const wanted = args.flatMap((name) => groups[name] ?? [name]);
-const unknown = wanted.filter((name) => !suites.some((suite) => suite.name === name));
+const unknown = wanted.filter((name) => !suites.includes(name));
 if (unknown.length > 0) {
-  console.error(`There is no suite ${unknown.join(', ')}. There are: ${suites.map(({ name }) => name).join(', ')}.`);
+  console.error(`There is no suite ${unknown.join(', ')}. There are: ${suites.join(', ')}.`);
   process.exit(2);
 }
 const chosen = suites.filter(
-  ({ name }) => (wanted.length === 0 || wanted.includes(name)) && !process.env.SKIP_SUITE?.split(',').includes(name),
+  (name) => (wanted.length === 0 || wanted.includes(name)) && !process.env.SKIP_SUITE?.split(',').includes(name),
 );
 if (process.argv.includes('--list')) {
-  console.log(chosen.map(({ name }) => name).join('\n'));
+  console.log(chosen.join('\n'));
   process.exit(0);
 }
 await mkdir(cacheDir, { recursive: true });
 const notRun: string[] = [];
-for (const suite of chosen) {
+for (const name of chosen) {
+  const suite: Suite = await import(join(folder, `${name}.ts`));
   const missing = Object.entries(suite.needs ?? {}).filter(([variable]) => !process.env[variable]);
   for (const [variable, what] of missing) console.log(`${suite.name}: not run; set ${variable} to the path of ${what}`);
   if (missing.length > 0) notRun.push(suite.name);

@@ -6,9 +6,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { readArguments } from '../../scripts/arguments.ts';
 import { type Cluster, startCluster } from '../system/cluster.ts';
 import { until } from '../system/until.ts';
+import { runCommits } from './aging/commits.ts';
+import { runDays } from './aging/days.ts';
 import { runHostile } from './hostile/run.ts';
 import { startSoakLoad } from './load.ts';
-import type { Sample } from './measures.ts';
+import { measures, type Sample } from './measures.ts';
 import { runWithinMemory } from './memory/run.ts';
 import { parseOptions, usage } from './options.ts';
 import { startQueries } from './queries.ts';
@@ -56,6 +58,20 @@ if (options.memoryBytes !== undefined) {
   const problems = await runWithinMemory({ dir: join(dir, 'data'), minutes, limitBytes, processes, stored, onLine });
   end(problems, 'SignalDB stayed within its memory.');
 }
+if (options.days !== undefined) {
+  const { days, pods } = options;
+  for (const processes of options.agedProcesses) {
+    console.log(`\n${days} days as ${processes === 'one' ? 'one process' : 'separate services'}. Data: ${dir}`);
+    const problems = await runDays({ dir: join(dir, processes), days, pods, processes, onLine }).catch(unfinished);
+    if (problems.length > 0) end(problems, '');
+  }
+  end([], 'All counts are exact, and nothing that was judged grows.');
+}
+if (options.commits !== undefined) {
+  const { commits, processes } = options;
+  console.log(`${commits} commits with queries. Data: ${dir}`);
+  end(await runCommits({ dir, commits, processes, onLine }).catch(unfinished), 'The budget knows what grows.');
+}
 if (options.hostile) {
   const { only, open } = options;
   console.log(`Honest and hostile clients for ${minutes} minutes. Data: ${dir}`);
@@ -76,11 +92,15 @@ try {
   await cluster.ready(60_000);
   problems = await soak(cluster);
 } catch (error) {
-  problems = [`the run could not be finished: ${(error as Error).stack}`];
+  problems = unfinished(error as Error);
 } finally {
   await cluster.stop();
 }
 end(problems, 'Everything levels off.');
+
+function unfinished(error: Error): string[] {
+  return [`the run could not be finished: ${error.stack}`];
+}
 
 /** Reports the result and exits. The data stays if there are problems. */
 function end(problems: readonly string[], success: string): never {
@@ -122,7 +142,7 @@ async function soak(cluster: Cluster): Promise<string[]> {
   await queries.stop();
   writeFileSync(join(dir, 'samples.json'), JSON.stringify(taken));
 
-  const { lines, growing } = judge(taken);
+  const { lines, growing } = judge(taken, measures);
   console.log(`\n${lines.join('\n')}`);
   const problems = [...growing];
   if (load.failedRequests > 0) problems.push(`${load.failedRequests} requests were rejected or not answered`);

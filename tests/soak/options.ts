@@ -15,6 +15,12 @@ export interface SoakOptions {
   /** Runs ingest at full speed and heavy queries within this limit, instead of the constant load. */
   readonly memoryBytes: number | undefined;
   readonly processes: 'one' | 'five';
+  /** Ages each of these installations for so many days, instead of the constant load. */
+  readonly days: number | undefined;
+  readonly agedProcesses: readonly ('one' | 'five')[];
+  readonly pods: number;
+  /** Measures what so many commits leave in memory, instead of the constant load. */
+  readonly commits: number | undefined;
   /** A folder that keeps the spans which are stored before such a run. */
   readonly stored: string | undefined;
 }
@@ -33,6 +39,15 @@ the run, so that each comes round many times. Needs Linux.
   --minutes N    default 60; 3 are enough to find fast leaks
   --rate N       spans a second, default 15000
   --dir FOLDER   data, the log and samples.json; default a temporary directory
+
+npm run soak -- --days N [--one | --five] [--pods N]
+
+Ages the single process, and then the separate services, by stepping their clock. Each day has 200 new pods, all signals, rules, a
+pipeline and queries. All counts have to be exact, and from day 10 on, nothing may grow.
+
+npm run soak -- --commits N [--five]
+
+Commits so many times under a stepping clock, with a query each. Memory may grow only by what the budget's parts report.
 
 npm run soak -- --hostile [--minutes N] [--open] [--only ATTACK]
 
@@ -65,6 +80,10 @@ export function parseOptions(args: readonly string[]): SoakOptions {
       memory: { type: 'string' },
       five: { type: 'boolean', default: false },
       stored: { type: 'string' },
+      days: { type: 'string' },
+      one: { type: 'boolean', default: false },
+      pods: { type: 'string', default: '200' },
+      commits: { type: 'string' },
     },
   });
   return {
@@ -77,6 +96,10 @@ export function parseOptions(args: readonly string[]): SoakOptions {
     memoryBytes: values.memory === undefined ? undefined : Math.round(positive('memory', values.memory)) * 2 ** 20,
     processes: values.five ? 'five' : 'one',
     stored: values.stored,
+    days: values.days === undefined ? undefined : positive('days', values.days),
+    agedProcesses: (['one', 'five'] as const).filter((kind) => values[kind] || !(values.one || values.five)),
+    pods: Math.ceil(positive('pods', values.pods)),
+    commits: values.commits === undefined ? undefined : Math.ceil(positive('commits', values.commits)),
   };
 }
 

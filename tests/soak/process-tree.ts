@@ -11,7 +11,7 @@ const ticksPerSecond = 100;
 
 /** The resources of a process and its present children. Includes the CPU time of children that have ended. */
 export function usageOf(pid: number): TreeUsage {
-  const all = [pid, ...childrenOf(pid)].map(usageOfProcess);
+  const all = treeOf(pid).map(usageOfProcess);
   const sum = (of: (usage: TreeUsage) => number) => all.reduce((total, usage) => total + of(usage), 0);
   return {
     memoryBytes: sum(({ memoryBytes }) => memoryBytes),
@@ -24,8 +24,11 @@ export function usageOf(pid: number): TreeUsage {
 export function privateBytesOf(pid: number | undefined): number {
   if (pid === undefined) return 0;
   const kibibytesOf = (each: number) => /RssAnon:\s+(\d+) kB/.exec(readText(`/proc/${each}/status`) ?? '')?.[1];
-  return [pid, ...childrenOf(pid)].reduce((sum, each) => sum + 1024 * Number(kibibytesOf(each) ?? 0), 0);
+  return treeOf(pid).reduce((sum, each) => sum + 1024 * Number(kibibytesOf(each) ?? 0), 0);
 }
+
+/** A process and all of its descendants. */
+export const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid)];
 
 function childrenOf(pid: number): number[] {
   const tasks = read(`/proc/${pid}/task`, list) ?? [];

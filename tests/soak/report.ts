@@ -24,13 +24,16 @@ export function sampleLine(elapsedMs: number, spans: number, sample: Sample): st
 }
 
 /** A table of the values that level off, and a description of those that don't. */
-export function judge(samples: readonly Sample[]): { lines: string[]; growing: string[] } {
+export function judge<Name extends string>(
+  samples: readonly Readonly<Record<Name, number>>[],
+  judged: Readonly<Record<Name, Measure>>,
+  warmUpShare?: number,
+): { lines: string[]; growing: string[] } {
   const lines = [`${''.padEnd(14)} ${'level'.padStart(10)} ${'growth'.padStart(10)} ${'allowed'.padStart(10)}`];
   const growing: string[] = [];
-  for (const name of measureNames) {
-    const measure = measures[name];
+  for (const [name, measure] of Object.entries(judged) as [Name, Measure][]) {
     const values = samples.map((sample) => sample[name]).filter(Number.isFinite);
-    const { level, growth, isGrowing } = trendOf(values, measure);
+    const { level, growth, isGrowing } = trendOf(values, measure, warmUpShare);
     const allowed = Math.max(measure.amountMax, level * measure.shareMax);
     const numbers = [level, growth, allowed].map((value) => shown(value, measure).padStart(10)).join(' ');
     lines.push(`${measure.title.padEnd(14)} ${numbers} ${measure.unit.padEnd(8)} ${isGrowing ? 'GROWS' : 'level'}`);

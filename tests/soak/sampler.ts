@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { folderBytes } from '../../bench/system.ts';
+import { folderBytes } from '../../bench/kit/system.ts';
 import type { Cluster } from '../system/cluster.ts';
 import type { SoakLoad } from './load.ts';
 import type { Sample } from './measures.ts';

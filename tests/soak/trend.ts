@@ -15,9 +15,6 @@ export interface TrendOptions {
   readonly amountMax: number;
 }
 
-/** At the beginning, for this share of the time, caches fill and everything happens for the first time. */
-const warmUpShare = 1 / 3;
-
 /** The medians of this many parts of the time are compared, so that outliers and similar neighbours don't matter. */
 const stretches = 12;
 
@@ -27,8 +24,9 @@ const significant = 2.33;
 /**
  * Decides whether a value levels off. The Mann-Kendall test says whether it grows at all, and the Theil-Sen slope by
  * how much. Both are based on medians and signs, so single outliers change nothing.
+ * @param warmUpShare the share of the time in which caches fill and everything happens for the first time
  */
-export function trendOf(values: readonly number[], { shareMax, amountMax }: TrendOptions): Trend {
+export function trendOf(values: readonly number[], { shareMax, amountMax }: TrendOptions, warmUpShare = 1 / 3): Trend {
   const medians = mediansOf(values.slice(Math.floor(values.length * warmUpShare)));
   const slopes: number[] = [];
   let sign = 0;

@@ -4,10 +4,9 @@ import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { connect, type SignaldbClient, Status } from '@signaldb/client';
-import { createLogger, createMetrics, createReadiness, loadConfig } from '@signaldb/runtime';
-import { createSignaldb, type Signaldb, signaldbConfig } from '@signaldb/signaldb';
+import type { Signaldb } from '@signaldb/signaldb';
+import { startSignaldb } from '@signaldb/signaldb/testing/start-signaldb';
 import { Int64, Table, tableFromArrays, Utf8, vectorFromArray } from 'apache-arrow';
-import { patientQueries } from './until.ts';
 
 /** `@signaldb/client` with all services in this process. */
 describe('the client library', () => {
@@ -16,15 +15,7 @@ describe('the client library', () => {
   let db: SignaldbClient;
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-client-'));
-    const names = ['acceptor-otlp-grpc', 'acceptor-otlp-http', 'acceptor-flight', 'router-http', 'router-flight'];
-    const ports = [...names, 'flowctl-grpc', 'flowctl-http'].map((name) => `--${name}-port=0`);
-    signaldb = await createSignaldb({
-      config: loadConfig(signaldbConfig, { env: {}, argv: [`--data-dir=${dir}`, patientQueries, ...ports] }),
-      logger: createLogger({ level: 'silent' }),
-      metrics: createMetrics(),
-      readiness: createReadiness(),
-      fail: (error) => expect(error).toBeUndefined(),
-    });
+    signaldb = await startSignaldb([`--data-dir=${dir}`]);
     db = connect(`grpc://127.0.0.1:${signaldb.router.flightPort}`);
   });
   afterAll(async () => {

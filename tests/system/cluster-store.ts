@@ -16,6 +16,7 @@ export interface ClusterStoreOptions {
   readonly minio?: string | undefined;
   /** An existing object store, instead of `store`: the flags for each service that uses one. */
   readonly storeFlags?: readonly string[] | undefined;
+  readonly storeNodeFlags?: readonly string[] | undefined;
   readonly port: number;
   /** The address of the server of `s3`, and the program that starts it there. */
   readonly address: string;
@@ -47,6 +48,7 @@ export async function openClusterStore(options: ClusterStoreOptions): Promise<Cl
       program: join(import.meta.dirname, 's3-server.ts'),
       args: [join(dir, 's3'), address, String(port)],
       launcher,
+      commandFlags: options.storeNodeFlags ?? [],
       cwd: dir,
       readyUrl: `http://${address}:${port}/`,
       ...(onLine && { onLine }),

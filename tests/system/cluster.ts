@@ -47,8 +47,14 @@ export interface StartClusterOptions {
   readonly ports?: 'default' | 'free' | ClusterPorts;
   /** A folder of compiled services. Default: see `programOf`. */
   readonly programs?: string;
+  /** For `one`: the program, instead of that in `programs`. */
+  readonly program?: string;
+  /** Additional flags of Node.js. */
+  readonly nodeFlags?: readonly string[];
   /** Default: local. */
   readonly store?: StoreKind;
+  /** Flags of Node.js for the server of the store `s3`. */
+  readonly storeNodeFlags?: readonly string[];
   /** The path of the program for the store `minio`. Default: the installed one. */
   readonly minio?: string;
   /** An existing object store, instead of `store`: the flags for each service that uses one. */
@@ -163,8 +169,8 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
     if (options.isPatient) common.push(...(patientFlags[service] ?? []));
     const process = new ServiceProcess({
       name,
-      commandFlags: serverFlags,
-      program: programOf(service, options.programs),
+      commandFlags: [...serverFlags, ...(options.nodeFlags ?? [])],
+      program: options.program ?? programOf(service, options.programs),
       args: [...common, ...args, ...(flags[service] ?? []), ...((name !== service && flags[name]) || [])],
       cwd: dir,
       env: { SIGNALDB_CALLER_DIR: dir, ...options.environment?.(name, dataDirOf(name)) },

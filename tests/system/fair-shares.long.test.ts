@@ -95,6 +95,15 @@ describe.each(['one', 'five'] as const)('fair shares in %s', (processes) => {
       expect([await sendLines(line('bank')), await sendSeries('bank', 1)]).toEqual(['200 {}', '204 ']);
   }, 120_000);
 
+  it('shows a team its rejections', async () => {
+    const sourcesOf = (name: string) => call(name, '/api/usage/sources');
+    await until(async () => (await sourcesOf('shop')).includes('bytesPerDay'), 'the next heartbeat', 60_000);
+    expect(await sourcesOf('shop')).toMatch(
+      /label ..pod.. has the most values. The limit activeSeries has rejected about 100 samples/,
+    );
+    expect(await sourcesOf('bank')).toBe('200 {"sources":[]}');
+  }, 120_000);
+
   it('leaves tails to the other team', async () => {
     const tail = (name: string) => lokiClient(cluster.ports, as(name)).tail({ query: '{k8s_pod_name=~".+"}' });
     for (const _ of range(2)) await tail('shop');

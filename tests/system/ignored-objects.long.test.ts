@@ -7,12 +7,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Cluster, startCluster } from './cluster.ts';
+import { connectPrometheus } from './prometheus-client.ts';
 import { signaldbCommand } from './signaldb-command.ts';
 import { until } from './until.ts';
 
-function object(key: string, spec: object, labels = {}) {
+function object(key: string, spec: object, labels = {}, creationTimestamp = '2020-01-01T00:00:00Z') {
   const [namespace, name] = key.split('/');
-  return { metadata: { namespace, name, labels, resourceVersion: '1' }, spec };
+  return {
+    metadata: { namespace, name, labels: { team: 'a', ...labels }, creationTimestamp, resourceVersion: '1' },
+    spec,
+  };
 }
 
 const rule = (expr: string) => ({ groups: [{ name: 'main', rules: [{ alert: 'Down', expr }] }] });
@@ -31,6 +35,13 @@ const objects: Record<string, ReturnType<typeof object>[]> = {
   servicemonitors: [
     object('shop/file', withFile),
     object('shop/excluded', withFile, { 'signaldb/scrape': 'false' }),
+    object('shop/new', {}, {}, '2999-01-01T00:00:00Z'),
+    object('shop/unselected', {}, { team: 'b' }),
+    object(
+      'shop/stack',
+      {},
+      { 'app.kubernetes.io/name': 'node-exporter', 'app.kubernetes.io/instance': 'a', release: 'a' },
+    ),
     object('shop/secret', withSecret),
     object('team/secret', withSecret),
     object('team/plain', {
@@ -43,9 +54,11 @@ const objects: Record<string, ReturnType<typeof object>[]> = {
   ),
 };
 
-const server = createServer((request, response) => {
+const scraped = Promise.withResolvers<void>();
+const server = createServer(async (request, response) => {
   const { pathname, searchParams } = new URL(request.url!, 'http://api');
   const [, namespace, plural = ''] = /(?:namespaces\/([^/]+)\/)?(\w+)$/.exec(pathname)!;
+  if (plural === 'servicemonitors') await scraped.promise;
   const items = objects[plural]?.filter(({ metadata }) => !namespace || metadata.namespace === namespace);
   response.setHeader('content-type', 'application/json');
   if (!items) response.writeHead(plural === 'probes' ? 403 : 404).end('{}');
@@ -71,6 +84,7 @@ beforeAll(async () => {
     '--rules-kubernetes-namespaces=shop',
     '--rules-kubernetes-tenants=team=team',
     '--runner-kubernetes-checks=AlertmanagerConfig,PodMonitor,Probe,PrometheusRule,ScrapeConfig,ServiceMonitor',
+    '--runner-kubernetes-monitor-labels=team=a',
     '--runner-kubernetes-secret-namespaces=shop',
   ];
   const tokens = [
@@ -80,6 +94,14 @@ beforeAll(async () => {
   ].map((account) => ({ ...account, token: `${account.name}-token` }));
   cluster = await startCluster({ dir, ports: 'free', runners: 1, auth: { tokens }, flags: { runner } });
   await cluster.ready();
+  const client = connectPrometheus(`http://127.0.0.1:${cluster.ports.otlpHttp}`, '', {
+    authorization: 'Bearer admin-token',
+  });
+  for (const signaldb_monitor of ['serviceMonitor/shop/secret', 'serviceMonitor/shop/file', 'podMonitor/team/plain'])
+    await client.write([
+      { labels: { __name__: 'signaldb_monitor_up', signaldb_monitor }, samples: [[Date.now() - 1000, 0]] },
+    ]);
+  scraped.resolve();
 }, 180_000);
 
 afterAll(async () => {
@@ -97,7 +119,7 @@ async function listedFor(account: string): Promise<string[]> {
 
 it('lists them for operators, for their tenant and in the status', async () => {
   const hasSettled = (found: string[]) =>
-    found.length >= 7 && found.filter((text) => text.startsWith('PrometheusRule')).length === 2;
+    found.length >= 8 && found.filter((text) => text.startsWith('PrometheusRule')).length === 2;
   const all = await until(() => listedFor('admin'), hasSettled, 150_000);
   expect(all).toEqual([
     'AlertmanagerConfig team/pager',
@@ -106,6 +128,7 @@ it('lists them for operators, for their tenant and in the status', async () => {
     'PrometheusRule team/unwatched',
     'ScrapeConfig *',
     'ServiceMonitor shop/file',
+    'ServiceMonitor team/plain',
     'ServiceMonitor team/secret',
   ]);
   expect(await listedFor('team')).toEqual([
@@ -118,5 +141,7 @@ it('lists them for operators, for their tenant and in the status', async () => {
   const status = await signaldbCommand(cluster, 'status', '--token=admin-token', catalog);
   expect(status).toMatch(/^ServiceMonitor +shop\/file +It names a file in caFile/m);
   expect(status).toMatch(/^Probe +\* +They cannot be checked: .* 403/m);
+  expect(status).toMatch(/team\/plain +No target of it .* Check its selector/);
+  expect(status).toMatch(/team\/secret +No target of it .* It needs a Secret/);
   expect(status).toContain('Only 50 of 60 are listed');
 }, 180_000);

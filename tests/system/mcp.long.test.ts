@@ -219,8 +219,25 @@ it('gives the same count in three languages, and finds metrics for the fourth', 
   expect(series.map(({ labels }: { labels: object }) => Object.values(labels)[0])).toEqual(['200', '502']);
 });
 
+it("finds the demo's exception for one customer, its query in a loop, and its calls to a model", async () => {
+  const [thrown] = (await call('exceptions', { service: 'cart' })).exceptions;
+  expect(thrown).toMatchObject({ type: 'TypeError', frame: { function: 'discountOf' }, firstVersion: '1.4.2' });
+  expect(thrown.setApartBy[0]).toMatchObject({ filter: 'span.customer.id = "initech"', share: 1 });
+  const { statements } = await call('statements', { service: 'catalog' });
+  expect(statements).toMatchObject([
+    { statement: 'SELECT count FROM stock WHERE warehouse = ?', callsPerRequest: 6, calls: 6 * statements[1].calls },
+    { statement: 'SELECT * FROM products WHERE name = ?', callsPerRequest: 1 },
+  ]);
+  const [model] = (await call('models', { service: 'catalog' })).models;
+  expect(model.inputTokens).toBeGreaterThanOrEqual(380 * model.calls);
+  expect(model.lastMessages.at(-1)).toEqual({ role: 'assistant', text: expect.stringMatching(/^Try the /) });
+});
+
 it('has filters and queries in its results that find their spans and lines', async () => {
-  const { differences } = await call('differences', { selection: 'slow' });
+  // A whole service has no other spans of its operations, so it differs from the rest in many attributes.
+  const selections = ['slow', 'resource.service.name = "payment"'];
+  const results = await Promise.all(selections.map((selection) => call('differences', { selection })));
+  const differences = results.flatMap((result) => result.differences);
   expect(differences.length).toBeGreaterThan(5);
   for (const { filter } of differences)
     expect((await call('traceql', { query: `{ ${filter} }`, limit: 1 })).traces).toHaveLength(1);
@@ -405,7 +422,7 @@ it('finds changes in log lines without any requests', async () => {
 it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
   const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');
   const { tools } = await other.listTools();
-  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(12).fill(true));
+  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(15).fill(true));
   expect((await call('services', {}, other)).services).toEqual([]);
   expect((await call('exceptions', {}, other)).exceptions).toEqual([]);
   const foreign = await connect({ authorization: 'Bearer other-token', 'x-scope-orgid': 'shop' });

@@ -151,8 +151,9 @@ it('describes the responses to its examples', async () => {
     if (method === 'DELETE' && path.includes('{namespace}'))
       await sendExample(operations.find((one) => nameOf(one) === `POST ${path.replace('/{group}', '')}`)!);
     const { status, mediaType, text } = await sendExample(operation, ids);
-    if (method === 'POST' && /^\/api\/(annotations|silences|receivers)$/.test(path))
+    if (method === 'POST' && /^\/api\/(annotations|silences|receivers|drop-rules)$/.test(path))
       ids[`${path}/{id}`] = JSON.parse(text).id;
+    if (nameOf(operation) === 'POST /api/v2/silences') ids['/api/v2/silence/{id}'] = JSON.parse(text).silenceID;
     if (!responses[status] || status === 422) failed.push(nameOf(operation));
     const { content } = responses[status] ?? responses.default!;
     if (!content) continue;

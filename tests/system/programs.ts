@@ -1,20 +1,21 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 
-/**
- * The file that starts a service: its source, or its compiled form if `TEST_PROGRAMS` names the folder that
- * `node scripts/build.ts tests FOLDER` has filled. That saves a second for each of the hundreds of processes of CI.
- */
-export function programOf(service: string, folder = process.env.TEST_PROGRAMS): string {
+let compiled: string | undefined;
+
+/** The bundle that starts a service. In a checkout that can't be written, it is the service's source. */
+export function programOf(service: string, folder = compileServices()): string {
   if (folder) return join(folder, `${service}.js`);
   return join(import.meta.dirname, '..', '..', 'services', service, 'src', 'main.ts');
 }
 
-/** Compiles the services as for the images, once after each change of their sources. Returns a folder for `programOf`. */
+/**
+ * Compiles the services as for the images, once after each change of their sources. Returns a folder for `programOf`.
+ * `TEST_PROGRAMS` names another one, which `node scripts/build.ts tests FOLDER` has filled.
+ */
 export function compileServices(): string {
+  if (process.env.TEST_PROGRAMS) return process.env.TEST_PROGRAMS;
   const compiler = join(import.meta.dirname, '..', '..', 'scripts', 'compiled-program.ts');
-  return (
-    process.env.TEST_PROGRAMS ||
-    execFileSync(process.execPath, [compiler, '--services'], { encoding: 'utf8', stdio: ['ignore', 'pipe', 2] }).trim()
-  );
+  compiled ??= `${execFileSync(process.execPath, [compiler, '--services'], { stdio: ['ignore', 'pipe', 2] })}`.trim();
+  return compiled;
 }

@@ -64,6 +64,7 @@ it('keeps a URL and its token through an edit, and shows them nowhere', async ()
   expect(await client.json('POST', `/api/receivers/${id}/test`)).toEqual({ isDelivered: true });
   expect(webhook.requests).toMatchObject([
     { path: '/s3cret', headers: { authorization: 'Bearer s3cret' }, body: { text: '[FIRING:1] SignalDBTest' } },
+    { body: { text: '[RESOLVED:1] SignalDBTest' } },
   ]);
   // The webhook has no TLS.
   await client.json('PUT', `/api/receivers/${id}`, {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { connectPrometheus } from './prometheus-client.ts';
+import { ruleClient } from './rule-client.ts';
 import { firstAnswer, until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-repeated-deltas-'));
@@ -95,6 +96,17 @@ it('counts a retry once whose first attempt is committed', async () => {
 it('cuts a retry as the limit of another acceptor has cut the first attempt', async () => {
   const body = deltas(30);
   expect([await send(small, body), await send(large, body), await growth()]).toEqual([20, 20, 10]);
+});
+
+it('does so even if a drop rule has begun or ended in between', async () => {
+  const api = ruleClient(`http://127.0.0.1:${cluster.ports.routerHttp}`);
+  const [before, during] = [deltas(30), deltas(30)];
+  await send(small, before);
+  const { id } = await api.json('POST', '/api/drop-rules', { signal: 'metrics', selector: '{shop=~"2."}' });
+  await send(large, before);
+  await send(small, during);
+  await api.json('DELETE', `/api/drop-rules/${id}`);
+  expect([await send(large, during), await growth()]).toEqual([10, 20]);
 });
 
 it('does not cut the retry of a request that another acceptor has stored whole', async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
+import { compileServices } from './programs.ts';
 import { shopTrace } from './shop-trace.ts';
 import { signaldbCommand } from './signaldb-command.ts';
 import { until } from './until.ts';
@@ -29,7 +30,8 @@ async function replace(name: ProcessName, version: string): Promise<void> {
 
 /** Compiled programs have their version built in. Returns the directory of copies that read it from a file instead. */
 function withClaimedVersions(programs: string): string {
-  const copies = `${programs}-versions`;
+  const copies = join(import.meta.dirname, '../../node_modules/.cache/claimed-versions');
+  rmSync(copies, { recursive: true, force: true });
   const file = 'process.env.CLAIMED_VERSION_FILE';
   const claimed = `programVersion=${file} ? require('node:fs').readFileSync(${file}, 'utf8') : $1`;
   cpSync(programs, copies, { recursive: true });
@@ -39,17 +41,15 @@ function withClaimedVersions(programs: string): string {
 }
 
 beforeAll(async () => {
-  const programs = process.env.TEST_PROGRAMS;
-  if (programs) process.env.TEST_PROGRAMS = withClaimedVersions(programs);
+  process.env.TEST_PROGRAMS = withClaimedVersions(compileServices());
   dir = mkdtempSync(join(tmpdir(), 'signaldb-versions-'));
-  const preload = programs ? '' : `--import=${join(import.meta.dirname, 'claim-version.ts')}`;
   cluster = await startCluster({
     dir,
     ports: 'free',
     isPatient: true,
     environment(name) {
       writeFileSync(versionFile(name), newest);
-      return { NODE_OPTIONS: preload, CLAIMED_VERSION_FILE: versionFile(name) };
+      return { CLAIMED_VERSION_FILE: versionFile(name) };
     },
   });
   await cluster.ready(readyWithinMs);

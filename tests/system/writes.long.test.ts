@@ -139,7 +139,7 @@ describe.each(['one', 'five'] as const)('Writes by Flight SQL, SignalDB as %s', 
     expect(acknowledged.filter((id) => !ids.has(id))).toEqual([]);
   });
 
-  const outlives = processes === 'five' ? it : it.skip;
+  const outlives = processes === 'five' ? it : () => {};
   outlives(
     'goes on with a statement and an ingest when the acceptor comes back',
     async () => {

@@ -1,9 +1,9 @@
 // Sends the lines, and meanwhile queries all that have arrived.
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { pause } from '../../kit/system.ts';
 import { askEach, type LogServer, type Timing } from '../../logs/ask.ts';
 import { figure, summaryRows } from '../../report.ts';
-import { pause } from '../../system.ts';
 import { queriesOf } from './queries.ts';
 
 interface Load {

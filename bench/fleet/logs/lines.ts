@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { WireWriter } from '@signaldb/otlp';
 import { bodyOf, type LineFormat, levelOf } from '../../logs/lines.ts';
 import { createRandom } from '../../shop/random.ts';
-import { Cluster, intervalMs, podsPerJob } from '../cluster.ts';
+import { Cluster, intervalMs, type PodNames, podsPerJob } from '../cluster.ts';
 
 export const linesPerSecond = 5000;
 export const cluster = new Cluster(4000);
@@ -69,8 +69,7 @@ function writeAttribute(wire: WireWriter, field: number, key: string, value: str
   wire.close(attribute);
 }
 
-function containerOf(slot: number, generation: number, name: string): Container {
-  const { namespace, job, pod, node } = cluster.namesOf(slot, generation);
+export function containerOf({ namespace, job, pod, node }: Omit<PodNames, 'replicaSet'>, name: string): Container {
   const digest = createHash('md5').update(pod).digest('hex');
   const wire = new WireWriter(512);
   for (const [key, value] of Object.entries({
@@ -88,8 +87,9 @@ function containerOf(slot: number, generation: number, name: string): Container 
   return { namespace, job, node, resource: wire.written };
 }
 
-/** Yields the lines of each second from a Unix time on. No two lines have the same time. */
-export function* linesBySecond(start: number, seconds: number): Generator<Line[]> {
+/** Yields the lines of each second from a Unix time on, for some evenly spaced nodes. No two lines have the same time. */
+export function* linesBySecond(start: number, seconds: number, nodes = cluster.nodes): Generator<Line[]> {
+  const chosen = new Set(Array.from({ length: nodes }, (_, i) => Math.floor((i * cluster.nodes) / nodes)));
   const generations = new Uint32Array(cluster.pods);
   const containers = new Map<string, Container>();
   for (let second = 0; second < seconds; second++) {
@@ -100,8 +100,9 @@ export function* linesBySecond(start: number, seconds: number): Generator<Line[]
     yield Array.from({ length: linesPerSecond }, (_, i) => {
       const { firstSlot, container: name, format } = workloadAt(random.next());
       const slot = firstSlot + random.between(0, podsPerJob - 1);
+      if (!chosen.has(slot % cluster.nodes)) return undefined;
       const key = `${slot} ${generations[slot]} ${name}`;
-      if (!containers.has(key)) containers.set(key, containerOf(slot, generations[slot]!, name));
+      if (!containers.has(key)) containers.set(key, containerOf(cluster.namesOf(slot, generations[slot]!), name));
       const container = containers.get(key)!;
       const offsetNs = (i * 1e9) / linesPerSecond + random.between(1, 1e9 / linesPerSecond - 1);
       const level = levelOf(random.next());
@@ -110,7 +111,7 @@ export function* linesBySecond(start: number, seconds: number): Generator<Line[]
           ? `the message was ${rareWord} after 5 attempts`
           : bodyOf(random, { name: container.job, format }, level, 1000 * (start + second) + offsetNs / 1e6);
       return { timeNs: startNs + BigInt(offsetNs), body, isError: level === 'ERROR', container };
-    });
+    }).filter((line) => line !== undefined);
   }
 }
 
@@ -120,7 +121,7 @@ function writeTime(wire: WireWriter, field: number, ns: bigint): void {
 }
 
 /** Lines from files have no severity. The Collector observes them at the end of their second. */
-function encodeRequest(lines: readonly Line[]): Uint8Array {
+export function encodeLines(lines: readonly Line[]): Uint8Array {
   const wire = new WireWriter(700 * lines.length);
   const polledNs = lines[0]!.timeNs - (lines[0]!.timeNs % 1_000_000_000n) + 1_000_000_000n;
   let read = 0;
@@ -145,11 +146,15 @@ function encodeRequest(lines: readonly Line[]): Uint8Array {
   return wire.written;
 }
 
+export type LineRequest = { readonly node: string; readonly rows: number; readonly body: Uint8Array };
+
 /** The ExportLogsServiceRequests of all nodes for the lines of one second. */
-export function* requestsOf(lines: readonly Line[]): Generator<{ node: string; body: Uint8Array }> {
+export function* requestsOf(lines: readonly Line[]): Generator<LineRequest> {
   for (const [node, ofNode] of Map.groupBy(lines, ({ container }) => container.node)) {
     const byFile = [...Map.groupBy(ofNode, ({ container }) => container).values()].flat();
-    for (let from = 0; from < byFile.length; from += linesPerRequest)
-      yield { node, body: encodeRequest(byFile.slice(from, from + linesPerRequest)) };
+    for (let from = 0; from < byFile.length; from += linesPerRequest) {
+      const some = byFile.slice(from, from + linesPerRequest);
+      yield { node, rows: some.length, body: encodeLines(some) };
+    }
   }
 }

@@ -5,12 +5,12 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { pause, startSystem } from '../../kit/system.ts';
 import { askEach, type LogServer, type Range, type Timing } from '../../logs/ask.ts';
 import { startVictoriaLogs } from '../../logs/databases.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { programAt, userPath } from '../../program.ts';
 import { figure, hardware, printTable, summaryRows } from '../../report.ts';
-import { pause, startSystem } from '../../system.ts';
 import { sendAndQuery } from './during.ts';
 import { linesPerSecond } from './lines.ts';
 import { queriesOf } from './queries.ts';

@@ -1,29 +1,16 @@
-import { Agent, request } from 'node:http';
+import { Agent } from 'node:http';
 import { gzipSync } from 'node:zlib';
-import { protobufHeaders } from '../../post.ts';
-import { pause } from '../../system.ts';
-import { type Line, requestsOf } from './lines.ts';
+import { gzipHeaders, postUntilAccepted } from '../../kit/sender.ts';
+import { pause } from '../../kit/system.ts';
+import { type Line, type LineRequest, requestsOf } from './lines.ts';
 
 /** The Collectors of 200 nodes send independently. */
 const requestsAtOnce = 64;
-const headers = { ...protobufHeaders, 'content-encoding': 'gzip' };
 
-/** Sends compressed OTLP until it is accepted. `fetch` would take more CPU time than the servers. */
-export async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
-  for (; ; await pause(200)) {
-    const status = await new Promise<number>((resolve, reject) => {
-      const call = request(url, { method: 'POST', agent, headers }, (response) =>
-        response.resume().on('end', () => resolve(response.statusCode!)),
-      );
-      call.on('error', reject).end(body);
-    });
-    if (status < 300) return;
-    if (status !== 429 && status !== 503) throw new Error(`${url} responds with ${status}`);
-  }
-}
-
-function* scheduled(seconds: Iterable<Line[]>): Generator<{ node: string; body: Uint8Array; dueMs: number }> {
+/** Spreads the requests of each second over the next one. */
+export function* scheduled(seconds: Iterable<Line[]>): Generator<LineRequest & { dueMs: number }> {
   for (const lines of seconds) {
+    if (lines.length === 0) continue;
     const requests = [...requestsOf(lines)];
     const endMs = Number(lines.at(-1)!.timeNs / 1_000_000n);
     yield* requests.map((one, i) => ({ ...one, dueMs: endMs + (1000 * i) / requests.length }));
@@ -55,7 +42,7 @@ export async function sendLines(
       agents.set(node, agent);
       const bytes = gzipSync(body, { level: 1 });
       if (isRealTime) await pause(Math.max(0, dueMs - Date.now()));
-      await Promise.all(urls.map((url) => deliver(url, bytes, agent)));
+      await Promise.all(urls.map((url) => postUntilAccepted(url, gzipHeaders, bytes, { agent })));
       requests++;
     }
   };

@@ -1,11 +1,11 @@
 // Follows a namespace's lines in each store while the cluster sends in real time.
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
+import { uncompressed } from '../../kit/sender.ts';
+import { pause } from '../../kit/system.ts';
 import { type LogServer, nanosecondsOf } from '../../logs/ask.ts';
-import { uncompressed } from '../../post.ts';
 import { runTimeMsOf } from '../../process-usage.ts';
 import { figure } from '../../report.ts';
-import { pause } from '../../system.ts';
 import { linesBySecond } from './lines.ts';
 import { tailed, tailSelectors } from './queries.ts';
 import { sendLines } from './send.ts';

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { cluster, linesBySecond, requestsOf } from '../../fleet/logs/lines.ts';
 import { sendStream } from '../../fleet/send.ts';
-import { postUntilAccepted, protobufHeaders } from '../../post.ts';
+import { postUntilAccepted, protobufHeaders } from '../../kit/sender.ts';
+import { committed, type System, startSystem } from '../../kit/system.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { waitFor } from '../../subjects/wait-for.ts';
-import { committed, type System, startSystem } from '../../system.ts';
 import { keptJson } from './kept.ts';
 import { encodeSpans, type Shape, spansOf } from './spans.ts';
 

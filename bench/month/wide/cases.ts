@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { draw } from '../../console/draw.ts';
-import { uncompressed } from '../../post.ts';
+import { uncompressed } from '../../kit/sender.ts';
 import type { Original } from '../copies/original.ts';
 import type { Signal } from '../hour/ingest.ts';
 import { day, hour, type Range } from '../rows.ts';

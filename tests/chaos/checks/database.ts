@@ -5,7 +5,12 @@ import { createFlightSqlClient } from '@signaldb/flight-sql';
 export interface CheckedTable {
   readonly name: string;
   readonly idColumn: string;
+  /** The condition of the rows that SignalDB itself may add, which no ledger describes. */
+  readonly ownRows?: string;
 }
+
+/** The clause that leaves out SignalDB's own rows. */
+export const whereSent = ({ ownRows }: CheckedTable): string => (ownRows ? `WHERE (${ownRows}) IS NOT TRUE` : '');
 
 export interface RowCount {
   readonly rows: number;
@@ -65,15 +70,17 @@ export function openDatabase({
     async count({ name }, timeoutMs) {
       return Number((await firstRow(`SELECT count(*) AS n FROM ${name}`, timeoutMs)).n);
     },
-    async countDistinct({ name, idColumn }) {
-      const row = await firstRow(`SELECT count(*) AS n, count(DISTINCT ${idColumn}) AS ids FROM ${name}`);
+    async countDistinct(table) {
+      const { name, idColumn } = table;
+      const row = await firstRow(
+        `SELECT count(*) AS n, count(DISTINCT ${idColumn}) AS ids FROM ${name} ${whereSent(table)}`,
+      );
       return { rows: Number(row.n), distinct: Number(row.ids) };
     },
-    async ids({ name, idColumn }) {
+    async ids(table) {
       const counts = new Map<string, number>();
-      const rows = await sql.query(`SELECT ${idColumn} AS id, count(*) AS n FROM ${name} GROUP BY 1`, {
-        timeoutMs: timeoutMsDefault,
-      });
+      const query = `SELECT ${table.idColumn} AS id, count(*) AS n FROM ${table.name} ${whereSent(table)} GROUP BY 1`;
+      const rows = await sql.query(query, { timeoutMs: timeoutMsDefault });
       for await (const batch of rows) {
         const [ids, numbers] = [batch.getChild('id')!, batch.getChild('n')!];
         for (let i = 0; i < batch.numRows; i++) counts.set(ids.get(i), Number(numbers.get(i)));

@@ -3,7 +3,7 @@ import { openDatabase } from '@signaldb/duckdb';
 import { createRestCatalogClient, currentSnapshot, planFiles } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
 import type { Cluster } from '../../system/cluster.ts';
-import type { CheckedTable } from './database.ts';
+import { type CheckedTable, whereSent } from './database.ts';
 
 const namespace = 'default';
 
@@ -40,7 +40,8 @@ export async function idsInFiles(cluster: Cluster, table: CheckedTable): Promise
   const database = openDatabase({ threads: 1 });
   const connection = database.connect();
   try {
-    const sql = `SELECT ${table.idColumn} AS id, count(*) AS n FROM read_parquet([${paths.join(', ')}]) GROUP BY 1`;
+    const rows = `read_parquet([${paths.join(', ')}]) ${whereSent(table)}`;
+    const sql = `SELECT ${table.idColumn} AS id, count(*) AS n FROM ${rows} GROUP BY 1`;
     for await (const batch of await connection.query(sql)) {
       const [ids, numbers] = [batch.getChild('id')!, batch.getChild('n')!];
       for (let i = 0; i < batch.numRows; i++) counts.set(ids.get(i), Number(numbers.get(i)));

@@ -24,7 +24,7 @@ export async function verify(options: VerifyOptions): Promise<Violation[]> {
   for (const checked of tables) found.push(...(await verifyTable(checked, options)));
   found.push(...(await sampleTraces(options)).map((what) => ({ what, when: 'at the end' })));
   await restartInOrder(cluster, options);
-  for (const checked of tables) found.push(...(await compare(checked, 'after a restart', options)).found);
+  for (const checked of tables) found.push(...(await compare(checked, 'after a restart', options)));
   const byViolation = Map.groupBy(found, ({ what }) => what);
   return [...byViolation].map(([what, all]) => `${what} (seen ${all.map(({ when }) => when).join(', ')})`);
 }
@@ -36,9 +36,12 @@ interface Finding {
 }
 
 async function verifyTable(checked: CheckedLedger, options: VerifyOptions): Promise<Finding[]> {
-  const { cluster, settleMsMax, log } = options;
+  const { cluster, database, settleMsMax, log } = options;
   const { table, ledger } = checked;
-  const { rows, found } = await compare(checked, 'after the last fault', options);
+  const found = await compare(checked, 'after the last fault', options);
+  // Snapshots count SignalDB's own rows too, and those may still grow.
+  const countAll = () => answerOf(() => database.count(table), settleMsMax, log);
+  const rows = await countAll();
   const note = (what: string) => found.push({ what: `${table.name}: ${what}`, when: 'at the end' });
   const committed = await until(
     () => committedRows(cluster, table),
@@ -48,8 +51,9 @@ async function verifyTable(checked: CheckedLedger, options: VerifyOptions): Prom
     note(`not everything was committed: ${error.message}`);
     return -1;
   });
-  if (committed > rows) note(`${committed} rows are committed, but queries count ${rows}`);
-  found.push(...(await compare(checked, 'when all is committed', options)).found);
+  const counted = await countAll();
+  if (committed > counted) note(`${committed} rows are committed, but queries count ${counted}`);
+  found.push(...(await compare(checked, 'when all is committed', options)));
   const inFiles = await idsInFiles(cluster, table);
   if (inFiles) {
     const violations = findViolations(ledger, inFiles, options.repeats);
@@ -63,7 +67,7 @@ async function compare(
   { table, ledger, language }: CheckedLedger,
   when: string,
   { database, repeats, settleMsMax, log }: VerifyOptions,
-): Promise<{ rows: number; found: Finding[] }> {
+): Promise<Finding[]> {
   const ask = () => database.countDistinct(table);
   const { rows, distinct } = await answerOf(ask, settleMsMax, log);
   const stored = await database.ids(table);
@@ -77,7 +81,7 @@ async function compare(
   );
   if (distinct !== stored.size)
     violations.push(`count(DISTINCT ${table.idColumn}) is ${distinct}, but GROUP BY has ${stored.size} ids`);
-  return { rows, found: violations.map((what) => ({ what: `${table.name}: ${what}`, when })) };
+  return violations.map((what) => ({ what: `${table.name}: ${what}`, when }));
 }
 
 /** Repeats a query until there is an answer, and reports why there was none before. */

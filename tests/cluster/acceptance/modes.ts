@@ -185,3 +185,6 @@ export const modes: Readonly<Record<string, Mode>> = {
     tls: true,
   },
 };
+
+/** The values of `--mode`. */
+export const modeNames = ['collect', 'switch', 'small-volume', 'skaffold', ...Object.keys(modes)];

@@ -11,7 +11,12 @@ export function apply(...items: readonly object[]): void {
 }
 
 /** A Deployment of one pod that runs a script of Node.js. */
-export function deployment(name: string, script: string, annotations: Readonly<Record<string, string>> = {}): object {
+export function deployment(
+  name: string,
+  script: string,
+  annotations: Readonly<Record<string, string>> = {},
+  podLabels: object = {},
+): object {
   const container = {
     name: 'main',
     image: images.pause,
@@ -19,7 +24,7 @@ export function deployment(name: string, script: string, annotations: Readonly<R
     ports: [{ name: 'metrics', containerPort: 8080 }],
     resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '256Mi' } },
   };
-  const labels = { app: name, 'app.kubernetes.io/instance': 'shop' };
+  const labels = { app: name, 'app.kubernetes.io/instance': 'shop', ...podLabels };
   const spec = { containers: [container], nodeName: nodes[1]!.name };
   return {
     apiVersion: 'apps/v1',
@@ -76,21 +81,37 @@ export const counter: object = deployment(
   'let n = 0; setInterval(() => console.log("line " + ++n + (n % 25 ? "" : " " + "€".repeat(13_000))), 200)',
 );
 
-function monitor(kind: string, name: string, endpoint: object, labels: object = {}): object {
+function monitor(kind: string, name: string, endpoint: object, labels: object = {}, spec: object = {}): object {
   const endpoints = [{ port: 'metrics', path: `/${name}`, interval: '10s', ...endpoint }];
   const list = kind === 'PodMonitor' ? { podMetricsEndpoints: endpoints } : { endpoints };
   return {
     apiVersion: 'monitoring.coreos.com/v1',
     kind,
     metadata: { name, labels },
-    spec: { selector: { matchLabels: { app: 'cart' } }, ...list },
+    spec: { selector: { matchLabels: { app: 'cart' } }, ...list, ...spec },
   };
 }
+
+const exporter = { 'app.kubernetes.io/name': 'node-exporter' };
+const ofEndpoints = [
+  {
+    action: 'keep',
+    sourceLabels: ['__meta_kubernetes_endpoints_name', '__meta_kubernetes_endpoint_port_name'],
+    regex: 'cart;metrics',
+  },
+  { sourceLabels: ['__meta_kubernetes_endpoint_node_name'], targetLabel: 'node' },
+];
 
 /** Each asks `cart` for a path with its own name. Those that must be ignored come first. */
 export const monitors: readonly object[] = [
   monitor('ServiceMonitor', 'file', { bearerTokenFile: '/etc/hostname' }),
-  monitor('ServiceMonitor', 'other-stack', {}, { 'app.kubernetes.io/name': 'kube-state-metrics' }),
+  monitor('ServiceMonitor', 'other-stack', {}, { app: 'kube-prometheus-stack-kubelet' }),
+  monitor('ServiceMonitor', 'unknown-class', {}, {}, { scrapeClass: 'unknown' }),
+  monitor('ServiceMonitor', 'wrong-port', { port: 'web' }),
+  // Nothing listens in this pod, so its target would be down.
+  deployment('exporter', 'setInterval(() => {}, 1e6)', {}, exporter),
+  monitor('PodMonitor', 'second-exporter', {}, exporter, { selector: { matchLabels: { app: 'exporter' } } }),
+  monitor('ServiceMonitor', 'own-exporter', { relabelings: ofEndpoints }, exporter, { scrapeClass: 'mesh' }),
   monitor('ServiceMonitor', 'service', {
     metricRelabelings: [{ sourceLabels: ['path'], regex: '/(.*)', targetLabel: 'copy', replacement: '$1' }],
   }),

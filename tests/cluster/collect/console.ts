@@ -104,9 +104,9 @@ export async function silenceAlertOf(page: Page, pod: string): Promise<void> {
   await row.getByText('silenced').waitFor();
 }
 
-/** Opens the page Exceptions, which has to list these types. */
+/** Opens the exceptions of the service `orders`, which have to include these types. */
 export async function findExceptions(page: Page, types: readonly string[]): Promise<void> {
-  await page.goto(`${origin}/#/exceptions`);
+  await page.goto(`${origin}/#/exceptions?service=orders`);
   for (const type of types) await page.locator('.exceptions').getByText(type, { exact: true }).first().waitFor();
 }
 

@@ -39,6 +39,7 @@ const alertmanager = {
 export const values: readonly string[] = [
   ...['--values', `${chartOf(thisVersion)}/values-small.yaml`],
   ...['--set', `collect.enabled=true,tls.enabled=true,${collectorImages},collect.monitors.secretNamespaces={${shop}}`],
+  '--set-json=collect.monitors.scrapeClasses=[{"name":"mesh","relabelings":[{"targetLabel":"mesh","replacement":"a"}]}]',
   // Only the Collectors' own rule lets them in.
   ...[
     '--set-json',
@@ -123,11 +124,13 @@ export async function tryCollect(dashboards: readonly string[]): Promise<void> {
     ),
   );
   await step('all recording rules have results', () => eventually(() => checkRecordedSeries(api)));
+  await step('just the monitors without a target are reported', () => eventually(() => checkIgnored(api)));
   await saveScreenshot(view.page);
   await view.close();
   console.log(await step('no line is lost or repeated in restarts', () => checkRestarts(release, api)));
   console.log(await step('no line is lost or repeated when the token changes', () => checkNewToken(release)));
   await step('two Alertmanagers find each other', () => checkReplicas(release));
+  await step("the values add an account beside a Secret of one's own", () => checkOwnSecret(release));
   await kubectl('delete', 'namespace', shop, '--wait=false');
   await step('helm uninstall leaves only volumes', () => release.uninstall());
   webhook.close();
@@ -167,6 +170,7 @@ export async function checkTargets(api: Api, pod: string): Promise<void> {
       app_kubernetes_io_instance: 'shop',
     },
     '/service': { ...ofService, copy: 'service' },
+    '/own-exporter': { ...ofService, node: nodes[1]!.name, mesh: 'a' },
     '/secret': { ...ofService, credentials: 'Basic' },
     '/pod': { ...common, job: 'shop/pod', endpoint: 'metrics', container: 'main' },
   });
@@ -176,6 +180,17 @@ export async function checkTargets(api: Api, pod: string): Promise<void> {
   assert.deepEqual(data, { cart_orders: [{ type: 'counter', help: 'Orders so far.', unit: '' }] });
   assert.equal((await api.series('up{job=~"(probe|scrapeConfig)/shop/cart"}')).length, 2);
   assert.deepEqual(await api.series('up == 0'), []);
+  assert.deepEqual(await api.series('{signaldb_monitor!="", __name__!="signaldb_monitor_up"}'), []);
+}
+
+async function checkIgnored(api: Api): Promise<void> {
+  const { objects } = await api.call<{ objects: Labels[] }>('/api/ignored-objects');
+  assert.deepEqual(objects.map(({ name }) => name).sort(), [
+    'shop/file',
+    'shop/second-exporter',
+    'shop/unknown-class',
+    'shop/wrong-port',
+  ]);
 }
 
 export async function checkLogs(api: Api): Promise<void> {
@@ -187,7 +202,7 @@ export async function checkLogs(api: Api): Promise<void> {
   assert.deepEqual(await api.lines('{k8s_deployment_name="shipping"}'), []);
 }
 
-/** The heartbeat, the monitor that names a file, and the load, clock and disk of the machine that runs the test. */
+/** The heartbeat, the ignored monitors, and the load, clock and disk of the machine that runs the test. */
 const trueAlerts =
   'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising|.*FillingUp';
 
@@ -268,6 +283,21 @@ async function checkReplicas(release: Release): Promise<void> {
   await release.upgrade(thisVersion, 'collect.alertmanager.replicas=2');
   const api = await apiOf(release);
   await eventually(async () => assert.equal((await api.series('alertmanager_cluster_members == 2')).length, 2));
+}
+
+async function checkOwnSecret(release: Release): Promise<void> {
+  const api = await apiOf(release);
+  const { 'auth.yaml': _, ...keys } = JSON.parse(
+    await release.kubectl('get', 'secret/signaldb-auth', '--output=json'),
+  ).data;
+  const literals = Object.entries<string>(keys).map(([key, value]) => `--from-literal=${key}=${atob(value)}`);
+  await release.kubectl('create', 'secret', 'generic', 'own', ...literals, '--from-literal=keda-token=token-of-keda');
+  const add = (name: string) => release.upgrade(thisVersion, `auth.existingSecret=own,auth.tokens[0].name=${name}`);
+  await assert.rejects(add('other'), /lacks the key other-token/);
+  await add('keda');
+  await eventually(() => api.call('/prometheus/api/v1/labels', { headers: { authorization: 'Bearer token-of-keda' } }));
+  await checkCountedLines(api);
+  await release.kubectl('delete', 'secret/own');
 }
 
 async function checkCountedLines(api: Api): Promise<string> {

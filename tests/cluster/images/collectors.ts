@@ -30,7 +30,7 @@ export const collectorImages: string = Object.entries(programs)
 
 /** Builds the images of `collect` from Go modules and Debian's packages, and returns their names. */
 export async function buildCollectorImages(buildah: Buildah, cacheDir: string, log: Log): Promise<string[]> {
-  const built = await goPrograms(cacheDir, log);
+  const built = await goPrograms(cacheDir, log, ['./collector', 'tool']);
   for (const program of allPrograms) {
     const container = (await buildah('from', 'node:24-bookworm-slim')).trim();
     if (program.startsWith('prometheus')) {
@@ -65,14 +65,18 @@ const patches = [
   },
 ];
 
-/** Returns the directory of the programs that collectors/go.mod names. They share most of their packages. */
-async function goPrograms(cacheDir: string, log: Log): Promise<string> {
+/** Returns the path of a Collector with the chart's version and components. */
+export const chartCollector = async (cacheDir: string, log: Log): Promise<string> =>
+  join(await goPrograms(cacheDir, log, ['./collector']), 'collector');
+
+/** Returns the directory of some programs that collectors/go.mod names. They share most of their packages. */
+async function goPrograms(cacheDir: string, log: Log, patterns: readonly string[]): Promise<string> {
   const source = join(import.meta.dirname, 'collectors');
-  const hash = createHash('sha256');
+  const hash = createHash('sha256').update(patterns.join());
   for (const file of ['go.mod', 'manifest.yaml']) hash.update(await readFile(join(source, file)));
   const directory = join(cacheDir, `collectors-${hash.digest('hex').slice(0, 12)}`);
   if (existsSync(directory)) return directory;
-  log('building the Collector, the target allocator and kube-state-metrics (once, about ten minutes)');
+  log('building the Go programs of the chart (once, about ten minutes)');
   const cwd = join(cacheDir, 'collectors-draft');
   const go = (...args: string[]) => install('go', args, { cwd, env: { ...process.env, CGO_ENABLED: '0' } });
   await rm(cwd, { recursive: true, force: true });
@@ -88,7 +92,7 @@ async function goPrograms(cacheDir: string, log: Log): Promise<string> {
   }
   await mkdir(join(cwd, 'bin'));
   const flags = ['-trimpath', '-tags=remove_all_sd,enable_kubernetes_sd', '-gcflags=all=-l -dwarf=false'];
-  await go('build', ...flags, '-ldflags=-s -w', '-o', 'bin', './collector', 'tool');
+  await go('build', ...flags, '-ldflags=-s -w', '-o', 'bin', ...patterns);
   await rename(join(cwd, 'bin'), directory);
   await rm(cwd, { recursive: true });
   return directory;

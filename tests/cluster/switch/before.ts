@@ -26,7 +26,7 @@ const ofOperator = (kind: string, name: string, spec: object) => ({
 });
 
 /** One of Debian's programs, with its configuration and a Service. */
-function server(program: string, name: string, port: number, config: object): object[] {
+function server(program: string, name: string, port: number, config: object, files: object = {}): object[] {
   const labels = { app: name };
   const container = {
     name: 'main',
@@ -39,7 +39,7 @@ function server(program: string, name: string, port: number, config: object): ob
     spec: { containers: [container], volumes: [{ name: 'config', configMap: { name } }] },
   };
   return [
-    core('ConfigMap', { name }, { data: { 'config.yaml': JSON.stringify(config) } }),
+    core('ConfigMap', { name }, { data: { 'config.yaml': JSON.stringify(config), ...files } }),
     {
       apiVersion: 'apps/v1',
       kind: 'StatefulSet',
@@ -91,6 +91,14 @@ const teamObjects = [
   ofOperator('AlertmanagerConfig', 'till', { route: { receiver: 'team' }, receivers: [{ name: 'team' }] }),
 ];
 
+/** Moves the job that only Prometheus has. */
+export const moveForgottenJob = (): void =>
+  apply(
+    ofOperator('ScrapeConfig', 'forgotten', {
+      staticConfigs: [{ targets: [tillAddress], labels: { job: 'forgotten' } }],
+    }),
+  );
+
 /** This cluster's components are plain processes. These pods give them the labels and the address that kubeadm would. */
 const systemPods = ['kube-scheduler', 'kube-controller-manager', 'etcd', 'kube-proxy', 'coredns'].map((name) =>
   core(
@@ -114,17 +122,30 @@ function stackObjects(webhookUrl: string): object[] {
     route: { receiver: 'team', group_by: ['...'], group_wait: '1s', routes },
     receivers: ['team', 'watchdog'].map((name) => ({ name, webhook_configs: [{ url: webhookUrl + name }] })),
   };
-  const jobs = ['till', 'forgotten'].map((job_name) => ({
+  const ruleFile = `monitoring-${stack}-general.rules.yaml`;
+  const groups = [{ name: 'general.rules', rules: [{ alert: 'InfoInhibitor', expr: 'ALERTS{severity="info"}' }] }];
+  const targets = {
+    [`scrapeConfig/${shop}/till`]: tillAddress,
+    forgotten: tillAddress,
+    [prometheus]: 'localhost:9090',
+  };
+  const jobs = Object.entries(targets).map(([job_name, target]) => ({
     job_name,
     scrape_interval: '10s',
-    static_configs: [{ targets: [tillAddress] }],
+    static_configs: [{ targets: [target] }],
   }));
   return [
     ofOperator('Prometheus', prometheus, {
       ruleSelector: { matchLabels: { release: stack } },
       ruleNamespaceSelector: {},
     }),
-    ...server('prometheus', prometheus, 9090, { scrape_configs: jobs }),
+    ...server(
+      'prometheus',
+      prometheus,
+      9090,
+      { scrape_configs: jobs, rule_files: [ruleFile] },
+      { [ruleFile]: JSON.stringify({ groups }) },
+    ),
     core(
       'Secret',
       { name: `alertmanager-${stack}-alertmanager-generated` },

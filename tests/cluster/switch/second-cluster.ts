@@ -32,6 +32,9 @@ export async function checkSecondCluster(central: Release, api: Api): Promise<vo
     'up{cluster="east", job="further", host="till"} == 1',
     'up{cluster="east", job="kubernetes-service-endpoints", service="till", app="till"} == 1',
     'backup_done{cluster="east", job="backup", app="till"}',
+    // MonitorNotScraped compares these two.
+    'signaldb_remote_monitor_generation{cluster="east", kind="scrapeConfig", namespace="shop", name="forgotten"}',
+    'signaldb_remote_monitor_up{cluster="east", signaldb_monitor="scrapeConfig/shop/forgotten"}',
   ])
     await eventually(async () => assert.equal((await api.series(query)).length, 1, query));
   await hasLines(api, '{k8s_cluster_name="east", service_name="till"}', ['the till is open']);

@@ -16,10 +16,10 @@ import { collectorImages } from '../images/collectors.ts';
 import { thisVersion } from '../images/versions.ts';
 import { addresses, nodes } from '../kubernetes/addresses.ts';
 import { helm, kubectl } from '../kubernetes/cluster.ts';
-import { createStack, prometheus, tillAddress } from './before.ts';
+import { createStack, moveForgottenJob, prometheus, tillAddress } from './before.ts';
 import { checkReceivers, checkSecondCluster, runInPod } from './second-cluster.ts';
 
-type Shell = (commands: string) => Promise<unknown>;
+type Shell = (commands: string) => Promise<{ stdout: string }>;
 
 const root = thisVersion.sources;
 const webhookPort = 9098;
@@ -69,7 +69,9 @@ export async function trySwitch(dir: string, definitions: string): Promise<void>
   await step('all kinds of targets are scraped', () => eventually(() => checkTargets(api)));
   await step('a rule is evaluated only while Prometheus has no pod', () => checkTakeover(api));
   await follow(2);
-  await step('step 3 of the guide finds a forgotten job', () => checkComparison(shell));
+  await step('step 3 of the guide finds a forgotten job, and succeeds once that is moved', () =>
+    checkComparison(shell),
+  );
   assert.deepEqual([...notified], []);
   await follow(4);
   await follow(5);
@@ -142,6 +144,9 @@ async function checkComparison(shell: Shell): Promise<void> {
   const terminal = spawn('bash', ['-c', forward!], { detached: true, stdio: 'ignore' });
   try {
     await eventually(() => assert.rejects(shell(compare!), { code: 1, stdout: report }));
+    moveForgottenJob();
+    const { stdout } = await eventually(() => shell(compare!));
+    assert.match(stdout, /kube-prometheus-stack: 2 differences.*Nothing else differs/s);
   } finally {
     process.kill(-terminal.pid!);
   }

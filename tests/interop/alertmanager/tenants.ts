@@ -73,7 +73,7 @@ const rejected: [body: object | string, message: RegExp][] = [
   [{ ...valid, matchers: [named('A'), named('B')] }, /two values of "alertname"/],
   [{ ...valid, matchers: [{ ...named('('), isRegex: true }] }, /invalid regular expression: missing closing/],
   [{ ...valid, matchers: [{ name: 'signaldb_tenant', value: 'b' }] }, /can't name signaldb_tenant/],
-  [{ ...valid, matchers: [{ name: 'signaldb.tenant', value: '.*', isRegex: true }] }, /can't name signaldb_tenant/],
+  [{ ...valid, matchers: [{ name: 'signaldb.tenant', value: '.+', isRegex: true }] }, /can't name signaldb_tenant/],
   [{ ...valid, duration: 'soon' }, /such as 30m/],
   [{ ...valid, duration: '11y' }, /within 10 years/],
   [{ matchers: valid.matchers, endsAt: '2020-01-01T00:00:00Z' }, /end in the future/],

@@ -1,7 +1,8 @@
 // What users do with rules and alerts in the console.
 import assert from 'node:assert/strict';
+import { ruleClient } from '../../system/rule-client.ts';
 import type { Tab } from './browser.ts';
-import { hostile } from './data.ts';
+import { hostile, sender } from './data.ts';
 
 const alertOn = (tab: Tab, panel: string) =>
   tab.page
@@ -27,7 +28,7 @@ export async function demoAlerts(tab: Tab): Promise<void> {
   await tab.click('link', 'PaymentsFail');
   await tab.sees('configuration reloaded');
   await tab.click('link', 'Rule');
-  await tab.sees('threshold > 0.1');
+  await tab.sees('threshold > 10%');
   await tab.page.getByRole('group', { name: 'Alerts over time' }).waitFor();
   await tab.check('rule');
   await tab.click('link', 'Example trace');
@@ -39,6 +40,8 @@ export async function previews(tab: Tab): Promise<void> {
   await tab.visit('');
   await alertOn(tab, 'Error rate');
   await preview(tab, '0.2', 'resource_service_name="payment"');
+  assert.equal(await tab.page.getByLabel('Summary').getAttribute('placeholder'), 'Summary: …: error rate …, above 20%');
+  assert.equal(await tab.page.getByLabel('Label 1', { exact: true }).inputValue(), 'service_name');
   await tab.check('new-rule');
   await tab.visit('traces', { service: 'payment' });
   await alertOn(tab, 'Duration');
@@ -119,6 +122,89 @@ export async function ownRule(tab: Tab): Promise<void> {
   await tab.click('button', 'Delete');
   await tab.click('button', 'Delete the rule');
   await tab.sees('No rules yet');
+}
+
+/** A rule of version 0.6 misses a request of ten minutes, until it is updated. */
+export async function hangingRequests(tab: Tab, origin: string): Promise<void> {
+  const headers = { 'x-scope-orgid': 'hangs' };
+  const nowMs = Date.now();
+  const span = { traceId: 'ab'.repeat(16), spanId: 'cd'.repeat(8), name: 'GET /hangs', kind: 2 };
+  const spans = [
+    { ...span, startTimeUnixNano: `${nowMs - 660_000}000000`, endTimeUnixNano: `${nowMs - 60_000}000000` },
+  ];
+  await sender(origin, headers)('traces', { resourceSpans: [{ scopeSpans: [{ spans }] }] });
+  const rule = { alert: 'Hangs', expr: '{} | max_over_time(duration) by(name) > 4', language: 'traceql', range: '5m' };
+  await ruleClient(origin, headers).json('POST', '/api/rules/console', {
+    name: 'Hangs',
+    interval: '1s',
+    rules: [rule],
+  });
+  await tab.visit('alerts', { tenant: 'hangs' });
+  await tab.sees('miss requests that hang: Hangs');
+  await tab.check('outdated-rules');
+  await tab.page.getByRole('row', { name: /^inactive Hangs/ }).waitFor();
+  await tab.click('button', 'Count spans at their end');
+  await tab.sees('1 firing');
+  assert.equal(await tab.page.getByText('miss requests that hang').count(), 0);
+}
+
+/** The alert of one route names the customer whose requests fail, and its exception. A rule from its chart is readable. */
+export async function routeAlert(tab: Tab, origin: string): Promise<void> {
+  const headers = { 'x-scope-orgid': 'routes' };
+  const [send, time] = [sender(origin, headers), `${Date.now() - 60_000}000000`];
+  const attributesOf = (values: object) =>
+    Object.entries(values).map(([key, stringValue]) => ({ key, value: { stringValue } }));
+  const resourceOf = (version: string) => ({
+    attributes: attributesOf({
+      'service.name': 'orders',
+      'service.version': version,
+      'process.runtime.name': 'nodejs',
+    }),
+  });
+  const resource = resourceOf('1.5');
+  const spans = Array.from({ length: 100 }, (_, i) => {
+    const route = i < 80 ? '/checkout' : '/ask';
+    return {
+      ...{ traceId: String(i + 1).padStart(32, 'a'), spanId: 'cd'.repeat(8), name: `POST ${route}`, kind: 2 },
+      ...{ startTimeUnixNano: time, endTimeUnixNano: time, status: { code: i < 20 || i >= 80 ? 2 : 0 } },
+      attributes: attributesOf({ 'http.route': route, 'customer.id': i < 16 ? hostile : 'other' }),
+    };
+  });
+  await send('traces', { resourceSpans: [{ resource, scopeSpans: [{ spans }] }] });
+  const attributes = attributesOf({ 'exception.type': 'KeyError', 'exception.message': 'CHF', 'order.id': '7' });
+  const logRecords = [{ timeUnixNano: time, severityNumber: 17, body: { stringValue: 'request failed' }, attributes }];
+  await send('logs', { resourceLogs: [{ resource, scopeLogs: [{ logRecords }] }] });
+  const rule = { alert: 'Fails', expr: 'vector(1)', labels: { service_name: 'orders', http_route: '/checkout' } };
+  await ruleClient(origin, headers).json('POST', '/api/rules/routes', {
+    name: 'routes',
+    interval: '1s',
+    rules: [rule],
+  });
+  await tab.visit('alerts', { tenant: 'routes' });
+  await tab.sees('1 firing');
+  await tab.click('link', 'Fails');
+  for (const text of [`span.customer.id = ${hostile}`, 'request failed · KeyError: CHF']) await tab.sees(text);
+  await tab.check('route-alert');
+  assert.equal(await tab.page.getByText('POST /ask').count(), 0);
+  await tab.click('link', 'All lines');
+  await tab.sees(/^request failed · KeyError: CHF order_id=7$/);
+  await tab.check('exception-line');
+
+  const earlier = `${Date.now() - 300_000}000000`;
+  const first = { ...spans[0], traceId: 'b'.repeat(32), startTimeUnixNano: earlier, endTimeUnixNano: earlier };
+  await send('traces', { resourceSpans: [{ resource: resourceOf('1.4'), scopeSpans: [{ spans: [first] }] }] });
+  await tab.visit('service', { tenant: 'routes', name: 'orders' });
+  await tab.page.getByTitle('First request to version 1.5').first().waitFor();
+  assert.equal(await tab.page.getByTitle('First request to version 1.4').count(), 0);
+  await tab.screenshot('new-version');
+  await alertOn(tab, 'Error rate');
+  await tab.page.getByLabel('Threshold', { exact: true }).fill('10%');
+  await tab.page.getByLabel('Range', { exact: true }).selectOption('900');
+  await tab.page.getByLabel('Pending time').selectOption('0');
+  await tab.page.getByLabel('Interval').selectOption('10');
+  await tab.page.getByLabel('Name', { exact: true }).fill('Errors');
+  await tab.click('button', 'Save');
+  await tab.sees('orders, POST /checkout: error rate 25.9%, above 10%');
 }
 
 /** The tenant has the groups of `storeOddRules`. */

@@ -20,12 +20,21 @@ export async function causes(tab: Tab): Promise<void> {
   await tab.sees('1.4.2');
   await page.getByRole('link', { name: 'PaymentsFail' }).waitFor();
   await tab.check('service');
+  const charts = page.getByRole('list', { name: 'Charts of metrics' });
+  assert.equal(await charts.getByRole('img').count(), 0, 'only the charts in sight are loaded');
+  await charts.scrollIntoViewIfNeeded();
+  await charts.getByRole('img').first().waitFor();
+  await tab.screenshot('service-metrics');
 
   await tab.click('link', /no database connection after 800 ms/);
-  await tab.sees(/at .*shop\.ts/);
-  await tab.check('exceptions');
+  await tab.sees('Error in charge (shop.ts)');
+  await page
+    .locator('.frame.own', { hasText: /shop\.ts:\d+/ })
+    .first()
+    .waitFor();
   await tab.click('link', 'Example trace');
   await tab.sees(/connection pool exhausted/);
+  await flawsInCode(tab);
 
   // The upper part of the chart has the slow spans.
   await tab.visit('traces', { service: 'payment' });
@@ -50,6 +59,31 @@ export async function causes(tab: Tab): Promise<void> {
   await tab.click('button', 'Exclude unset');
   await page.getByRole('button', { name: 'Exclude error' }).waitFor();
   await page.getByRole('button', { name: 'Exclude unset' }).waitFor({ state: 'detached' });
+}
+
+/** The demo's exception for one customer, its query in a loop, and its calls to a model. */
+async function flawsInCode(tab: Tab): Promise<void> {
+  const { page } = tab;
+  await tab.visit('exceptions');
+  await tab.click('link', /^TypeError in discountOf \(shop\.ts\) cart/);
+  await tab.sees('customer.id = initech');
+  await tab.check('exception');
+  await tab.click('link', 'Alert on this');
+  await page.getByLabel('Threshold', { exact: true }).fill('0');
+  await tab.click('button', 'Preview');
+  await page.getByRole('group', { name: 'Alerts over time' }).getByText('cart').first().waitFor();
+  await tab.visit('service', { name: 'catalog' });
+  await tab.click('link', /^SELECT count FROM stock WHERE warehouse = \? postgresql .* Per request 6 /);
+  const stock = page.getByRole('option', { name: /SELECT stock/ });
+  await stock.getByText('6 ×').waitFor();
+  assert.equal(await stock.count(), 1);
+  await stock.getByText('6 ×').click();
+  await stock.nth(5).waitFor();
+  await page.goBack();
+  await tab.click('link', /^shop-small chat/);
+  await page.getByRole('option', { name: /\d+ → \d+ tokens/ }).waitFor();
+  await page.getByRole('list', { name: 'Conversation' }).getByText('Result of bought_together').waitFor();
+  await tab.check('conversation');
 }
 
 /** A slow network, in which no request fails. `send` writes to the tenant `changes`. */

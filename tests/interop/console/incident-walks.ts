@@ -48,8 +48,11 @@ export async function incident(tab: Tab, ports: ClusterPorts, receiver: Receiver
     await panel(tab, name).getByRole('link', { name: 'Runbook' }).waitFor();
     await panel(tab, name).getByRole('link', { name: 'Silence' }).waitFor();
     await tab.sees(`threshold > ${threshold}`);
-    for (const cause of ['Settings 7', 'db.pool.size changed from 50 to 5'])
+    for (const cause of ['Settings 7', 'db.pool.size changed from 50 to 5', 'Error: no database connection'])
       await panel(tab, 'Around its start').getByText(cause).waitFor();
+    const cause = panel(tab, 'What changed').locator('.changed > a').first();
+    assert.equal(await cause.textContent(), 'payment');
+    assert.ok((await cause.boundingBox())!.y < phone.height, 'the likeliest cause is on the first screen');
     if (name === 'PoolErrors') {
       await panel(tab, 'Log lines').getByText('connection pool exhausted').waitFor();
       await tab.check('alert');

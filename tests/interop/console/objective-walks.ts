@@ -13,7 +13,7 @@ async function confirming(tab: Tab, button: string, question: RegExp): Promise<v
 export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<void> {
   const yesterdayMs = Date.now() - 86_400_000;
   await prometheusClientOf(ports).write(
-    Object.entries({ requests: [9990, 10], failures: [0, 4] }).map(([counted, values]) => ({
+    Object.entries({ requests: Array<number>(1008).fill(10), failures: [0, 4] }).map(([counted, values]) => ({
       labels: { __name__: `objective:${counted}:count1m`, service_name: 'edge', objective: 'Availability' },
       samples: values.map((value, i) => [yesterdayMs + i * 60_000, value] as const),
     })),
@@ -33,6 +33,7 @@ export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<voi
   const [all, failed] = ['All requests, per second', 'Failed or slow requests, per second'];
   await fill(tab, {
     Service: 'edge',
+    'Window, in days': '7',
     Measure: 'Two PromQL queries',
     [all]: 'rate(edge_total[5m])',
     [failed]: 'vector(1)',
@@ -41,14 +42,20 @@ export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<voi
   await tab.sees('more failed requests than requests');
   await fill(tab, { [failed]: 'rate(edge_total{code="500"}[5m])' });
   await confirming(tab, 'Save', /no such requests/);
-  await tab.sees(/Budget left60%Good requests99.96%.*2 min of 30 d/);
+  await tab.sees(/Budget left96%Good requests99.9603%.*16.8 h of 7 d/);
   await tab.click('button', 'Edit edge: Availability');
-  await fill(tab, { 'Target, in percent': '99.99' });
+  await fill(tab, { 'Target, in percent': '99.999' });
   await tab.screenshot('objective-queries');
   await confirming(tab, 'Save', /no such requests/);
-  await tab.sees('-300%');
+  await tab.sees(/-29[67]\.\d%/);
   await tab.click('button', 'Edit payment: Latency');
   await tab.check('objectives');
   await confirming(tab, 'Delete the objective', /with its alerts/);
   await tab.page.getByRole('link', { name: 'payment: Latency' }).waitFor({ state: 'detached' });
+  await tab.visit('alert', { name: 'ErrorBudgetBurnsFast', 'l.service_name': 'edge', 'l.objective': 'Availability' });
+  await tab.sees('Budget left');
+  await tab.settled();
+  await tab.page.getByRole('img', { name: 'Budget left over time' }).scrollIntoViewIfNeeded();
+  await tab.screenshot('budget');
+  await tab.check('objective-alert');
 }

@@ -110,7 +110,7 @@ async function stoppedTraffic(tab: Tab, range: Record<string, string>): Promise<
   await page.getByLabel('Name', { exact: true }).fill('Quiet');
   await tab.check('rule-below');
   await tab.click('button', 'Save');
-  await page.locator('.pairs').getByText('mailer').waitFor();
+  await page.locator('.pairs').getByText('mailer: the value is 0, below the threshold of 0.5').waitFor();
 
   await tab.click('button', 'Edit');
   await tab.sees('Edit Quiet');
@@ -139,8 +139,10 @@ async function rareLines(tab: Tab, range: Record<string, string>): Promise<void>
   await tab.visit('exceptions', { ...range, service: 'web', environment: 'nowhere' });
   await tab.sees('No exceptions found');
   await tab.page.getByRole('combobox', { name: 'Environment' }).selectOption('');
-  await tab.page.locator('.exception', { hasText: 'requests.HTTPError' }).click();
+  const thrown = tab.page.locator('.exception', { hasText: 'requests.HTTPError' });
+  await thrown.waitFor();
   assert.equal(await tab.page.locator('.exception').count(), 1);
+  await thrown.click();
   await tab.click('link', '1 log line');
   await tab.sees('request failed');
   await tab.visit('logs', { ...range, shape: 'patterns', filter: 'service_name="noisy"' });

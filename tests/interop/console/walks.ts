@@ -44,6 +44,8 @@ const underlined = (tab: Tab) => tab.page.locator('.cm-lintRange-error').first()
 export async function queries(tab: Tab): Promise<void> {
   const { page } = tab;
   await tab.visit('metrics');
+  await page.getByRole('img', { name: 'http_server_request_duration_seconds_bucket' }).waitFor();
+  await tab.check('metric-grid');
   await tab.click('option', 'http_server_request_duration_seconds_bucket');
   await page.getByLabel('Group by').selectOption('http_route');
   await tab.sees('{http_route="/checkout"}');

@@ -152,7 +152,7 @@ export const refused: readonly (readonly [set: readonly string[], sentence: stri
   [['mode=single', 'auth.oidc.issuer=https://a'], 'needs issuer, mappings and clientId'],
   [['mode=single', 'collect.enabled=true', 'pipelines.enabled=false'], 'or collect.rules.enabled=false'],
   [['mode=single', 'collect.enabled=true', 'rules.alertmanagersSecret=a'], 'set collect.alertmanager.enabled=false'],
-  [['mode=single', 'auth.oidc.issuer=https://a', 'auth.existingSecret=a'], 'write the section oidc into its auth.yaml'],
+  [['mode=single', 'auth.oidc.issuer=https://a', 'auth.existingSecret=a'], 'needs issuer, mappings and clientId'],
   [['mode=single', 'auth.oidc.clientSecret=a'], "additional properties 'clientSecret' not allowed"],
   [['mode=single', 'collect.enabled=true', 'collect.rules.disabled={PodPendign}'], 'the chart has no such rule'],
   [['store.url=/data'], 'it has to begin with s3://'],

@@ -83,17 +83,12 @@ export async function checkCollect(helm: Helm, chart: string, dir: string, isSho
   await cp(chart, reused, { recursive: true });
   const released = `${releases.at(-1)!.commit}:helm/signaldb/values.yaml`;
   await writeFile(join(reused, 'values.yaml'), execFileSync('git', ['show', released], { cwd: chart }));
-  const asBefore =
-    'collect.annotatedServices.enabled=false,collect.annotatedPods.honorLabels=false,collect.annotatedPods.podLabels=false';
   for (const set of [
     'mode=single',
     `${on},collect.otlp.enabled=false`,
     `${on},collect.events.enabled=false,dashboards.configMaps.enabled=true`,
   ])
-    assert.equal(
-      await render(`${set},auth.enabled=false`, reused),
-      await render(`${set},auth.enabled=false,${asBefore}`),
-    );
+    assert.equal(await render(`${set},auth.enabled=false`, reused), await render(`${set},auth.enabled=false`));
 
   const { collect } = parse(await readFile(join(chart, 'values.yaml'), 'utf8'));
   const tested = await readFile(join(import.meta.dirname, '../../cluster/images/collectors/go.mod'), 'utf8');

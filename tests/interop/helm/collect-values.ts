@@ -1,6 +1,8 @@
 // What the values of `collect` and of images change in the rendered objects.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
 import { parseAccessFile } from '../../../packages/cluster/access/src/access-file.ts';
@@ -28,6 +30,8 @@ export async function checkCollectValues(renderText: Render, chart: string): Pro
   await checkFormerBehaviour(render);
   await checkJobs(render);
   await checkAccounts(render);
+  await checkOwnSecret(render);
+  await checkMonitors(render);
   await checkCentral(render, chart);
   await checkHeartbeat(render);
 }
@@ -48,6 +52,35 @@ async function checkJobs(render: RenderObjects): Promise<void> {
   const job = 'mode=single,collect.scrapeConfigs[0]';
   await assert.rejects(render(`${job}.job_name=coredns`), /two jobs have the name "coredns"/);
   await assert.rejects(render(`${job}.job_name=a,${job}.basic_auth.password=open`), /secret into a ConfigMap/);
+}
+
+/** With the keys of a generated Secret in the user's own, the accounts are the same, and so is each render. */
+async function checkOwnSecret(render: RenderObjects): Promise<void> {
+  const accounts = 'mode=single,auth.users[0].name=alice,auth.tokens[0].name=east,auth.tokens[0].role=sender';
+  const { 'auth.yaml': generated, ...keys } = named(await render(accounts), 'Secret', 'auth').stringData!;
+  const objects = await render(`${accounts},auth.existingSecret=own`);
+  assert.deepEqual(await render(`${accounts},auth.existingSecret=own`), objects);
+  using dir = mkdtempDisposableSync(join(tmpdir(), 'signaldb-secret-'));
+  for (const [key, value] of Object.entries(keys)) writeFileSync(join(dir.path, key), value);
+  const read = (text: string | undefined) => parseAccessFile(text!, join(dir.path, 'auth.yaml'));
+  assert.deepEqual(read(named(objects, 'Secret', 'auth-file').stringData!['auth.yaml']), read(generated));
+  const sources = [{ secret: { name: 'own' } }, { secret: { name: 'signaldb-auth-file' } }];
+  assert.ok(JSON.stringify(objects).includes(JSON.stringify(sources)));
+}
+
+/** Each class has the chart's rules before its own, and replaced processors keep the batches. */
+async function checkMonitors(render: RenderObjects): Promise<void> {
+  const own = { action: 'labeldrop', regex: 'pod' };
+  const objects = await render(
+    'mode=single,collect.monitors.matchLabels.team=a,collect.monitorCollector.config.service.pipelines.metrics.processors={memory_limiter}',
+    `--set-json=collect.monitors.scrapeClasses=${JSON.stringify([{ name: 'mesh', relabelings: [own] }])}`,
+  );
+  const [mesh, usual] = parse(named(objects, 'ConfigMap', 'allocator').data!['targetallocator.yaml']!).prometheus_cr
+    .scrape_classes;
+  assert.deepEqual([mesh.relabelings, usual.default], [[...usual.relabelings, own], true]);
+  const { service } = parse(named(objects, 'ConfigMap', 'monitor-collector').data!['collector.yaml']!);
+  assert.deepEqual(service.pipelines.metrics.processors, ['memory_limiter', 'transform/monitors', 'batch/samples']);
+  assert.deepEqual(settingsOf(objects).runner.kubernetesMonitorLabels, ['team=a']);
 }
 
 async function checkAccounts(render: RenderObjects): Promise<void> {

@@ -51,6 +51,11 @@ const platforms: readonly Platform[] = [
     has: ['limitsFile: /etc/signaldb/limits/limits.yaml\n', 'activeSeries: 5000000', 'mountPath: /etc/signaldb/limits'],
   },
   {
+    name: 'no limits yet',
+    set: ['mode=single'],
+    has: ['limitsFile: /etc/signaldb/limits/limits.yaml\n', 'defaults: {}', 'mountPath: /etc/signaldb/limits'],
+  },
+  {
     name: 'settings with units, and a retention',
     set: ['mode=single', 'retention=30d', 'config.writer.commitIntervalMs=1m 1.5s', 'config.writer.hotBytesMax=1.5GiB'],
     has: ['commitIntervalMs: 61500\n', 'hotBytesMax: 1610612736\n', "retention: '*=30d'\n"],

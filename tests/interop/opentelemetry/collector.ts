@@ -48,6 +48,7 @@ export async function buildCollector(cacheDir: string, log: (line: string) => vo
 }
 
 export interface Collector {
+  readonly pid: number;
   stop(): Promise<void>;
 }
 
@@ -86,15 +87,17 @@ export async function runCollector(
   program: string,
   configs: readonly string[],
   env: Readonly<Record<string, string>> = {},
+  flags: readonly string[] = [],
 ): Promise<Collector> {
-  const child = spawn(
-    program,
-    configs.map((config) => `--config=${config}`),
-    { stdio: ['ignore', 'ignore', 'pipe'], env: { ...process.env, ...env } },
-  );
+  const child = spawn(program, [...configs.map((config) => `--config=${config}`), ...flags], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    env: { ...process.env, ...env },
+  });
   await untilReady(child);
   return {
+    pid: child.pid!,
     async stop() {
+      if (child.exitCode !== null || child.signalCode) return;
       const exit = new Promise((resolve) => child.once('exit', resolve));
       child.kill('SIGTERM');
       await exit;

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import type { Cluster, ServiceProcess } from '../../system/cluster.ts';
 
 export interface Situation {
@@ -14,12 +15,13 @@ export interface Situation {
   run(): Promise<void>;
 }
 
-/** A proxy between the senders and the router. */
+/** A proxy between the senders and the router. With a name, it hides them as a gateway does. */
 export async function startIngress(port: number) {
   const server = createServer((incoming, response) => {
     const reject = () => void (response.headersSent ? response.destroy() : response.writeHead(502).end());
     if (ingress.isDown) return reject();
-    const { method, url: path, headers } = incoming;
+    const { method, url: path } = incoming;
+    const headers = { ...incoming.headers, ...(ingress.name && { 'x-signaldb-sender': ingress.name }) };
     const outgoing = request({ host: '127.0.0.1', port, method, path, headers }, (answer) =>
       answer.on('error', reject).pipe(response.writeHead(answer.statusCode!, answer.headers)),
     );
@@ -27,7 +29,7 @@ export async function startIngress(port: number) {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const ingress = { url, isDown: false, [Symbol.dispose]: () => void server.close() };
+  const ingress = { url, isDown: false, name: '', [Symbol.dispose]: () => void server.close() };
   return ingress;
 }
 
@@ -43,8 +45,42 @@ async function frozen(process: ServiceProcess, seconds: number): Promise<void> {
   process.signal('SIGCONT');
 }
 
+type Ingress = Awaited<ReturnType<typeof startIngress>>;
+
+/** Runs senders that each deliver more rows than Prometheus. */
+async function work({ url }: Ingress, job: string, count: number, seconds: number): Promise<void> {
+  const send = async (pod: string) => {
+    const samples: [number, number][] = [[Date.now(), 1]];
+    const series = Array.from({ length: 100 }, (_, i) => ({ labels: ['__name__', `work_${i}`, 'pod', pod], samples }));
+    const { ok, status } = await sendRemoteWrite(url, series, 1, { 'x-signaldb-sender': pod });
+    if (!ok) throw new Error(`the write of ${pod} has got the status ${status}`);
+  };
+  for (let second = 0; second < seconds; second += 5)
+    await Promise.all([sleep(5000), ...Array.from({ length: count }, (_, i) => send(`${job}-${i}`))]);
+}
+
+/** Ordinary days, in which no page may wait. */
+const changesOf = (ingress: Ingress): Situation[] => [
+  { name: 'workers end', run: () => work(ingress, 'batch', 4, 30).then(() => sleep(45_000)) },
+  { name: 'workers scale down', run: () => work(ingress, 'web', 8, 30).then(() => work(ingress, 'web', 2, 45)) },
+  {
+    name: 'workers come and go',
+    async run() {
+      for (const job of ['first', 'second']) await work(ingress, job, 4, 25).then(() => sleep(35_000));
+    },
+  },
+  {
+    name: 'workers move behind a gateway',
+    async run() {
+      await work(ingress, 'node', 6, 30);
+      ingress.name = 'gateway';
+      await work(ingress, 'node', 5, 45);
+    },
+  },
+];
+
 /** The short form has two situations for each layout. */
-export function situationsOf(cluster: Cluster, ingress: { isDown: boolean }, isShort: boolean): Situation[] {
+export function situationsOf(cluster: Cluster, ingress: Ingress, isShort: boolean): Situation[] {
   const store = cluster.process('minio');
   const all = [...cluster.processes.values()].filter((one) => one !== store);
   const lasting = (seconds: number) => (isShort ? 35 : seconds);
@@ -91,5 +127,6 @@ export function situationsOf(cluster: Cluster, ingress: { isDown: boolean }, isS
         ingress.isDown = false;
       },
     },
+    ...changesOf(ingress),
   ];
 }

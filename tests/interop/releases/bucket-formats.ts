@@ -10,9 +10,10 @@ import { hoursOfSegment } from '../../../packages/storage/side-files/src/day-ind
 import { parseRoot } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { openClusterStore } from '../../system/cluster-store.ts';
 import { ruleClient } from '../../system/rule-client.ts';
-import { firstAnswer, until } from '../../system/until.ts';
+import { until } from '../../system/until.ts';
 import { repository } from './checkout.ts';
-import { get, type Ports, withServer } from './server.ts';
+import type { Release } from './releases.ts';
+import { get, metricTotal, type Ports, withServer } from './server.ts';
 import { eagerFlags } from './stored-formats.ts';
 
 /** Each hour has a file of spans. Smaller tables get no bundles. */
@@ -24,7 +25,7 @@ const namesPath = `/api/v2/search/tag/name/values?${range}`;
 const idOf = (n: number): string => hash('md5', String(n));
 
 /** Lets a release store these formats below `dir`, and checks that this code uses them, and replaces the bundles. */
-export async function upgradeBucket(checkout: string, dir: string): Promise<void> {
+export async function upgradeBucket({ hasRollUps }: Release, checkout: string, dir: string): Promise<void> {
   const [port] = await freePorts(1);
   const store = await openClusterStore({ dir, store: 's3', port: port!, address: '127.0.0.1', launcher: [] });
   const args = [`--data-dir=${join(dir, 'data')}`, ...store.flags, '--writer-merged-hours-bytes-max=0'];
@@ -33,23 +34,27 @@ export async function upgradeBucket(checkout: string, dir: string): Promise<void
   try {
     const stored = (pattern: string): string[] => globSync(join(store.folder!, '**', pattern));
     const versions = () => stored('*.words').map((path) => readFileSync(path).readUInt32LE(4));
-    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', async (ports) => {
-      await storeRows(ports);
-      await until(versions, (all) => all.includes(2), 120_000);
-    });
-    await withServer(checkout, quietArgs, 'SIGTERM', checkLine);
-    await withServer(repository, quietArgs, 'SIGKILL', checkReads);
-    await withServer(repository, [...args, ...eagerFlags], 'SIGKILL', async (ports) => {
+    async function untilRolledUp(ports: Ports): Promise<void> {
       async function rolledUpHours(): Promise<number> {
         const [path] = stored(`trace-index/${(await propertiesOf(ports))['signaldb.trace-index']}`);
         const { rollUps = [] } = parseRoot(readFileSync(path!));
         return rollUps.filter(({ kind }) => kind.startsWith('spans')).flatMap(hoursOfSegment).length;
       }
       await until(
-        () => firstAnswer(rolledUpHours),
+        () => rolledUpHours().catch(String),
         (count) => count === hours,
         400_000,
       );
+    }
+    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', async (ports) => {
+      await storeRows(ports);
+      await (hasRollUps ? untilRolledUp(ports) : untilBundled(ports));
+      await until(versions, (all) => all.includes(2), 120_000);
+    });
+    await withServer(checkout, quietArgs, 'SIGTERM', checkLine);
+    await withServer(repository, quietArgs, 'SIGKILL', checkReads);
+    await withServer(repository, [...args, ...eagerFlags], 'SIGKILL', async (ports) => {
+      await untilRolledUp(ports);
       await until(
         () => stored('bundles/*'),
         (left) => left.length === 0,
@@ -89,6 +94,9 @@ async function storeRows(ports: Ports): Promise<void> {
   });
   await json('POST', '/v1/logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
   await json('POST', '/v1/traces', { resourceSpans: [{ scopeSpans: [{ spans }] }] });
+}
+
+async function untilBundled(ports: Ports): Promise<void> {
   await until(
     () => propertiesOf(ports).catch(() => ({})),
     (found) => 'signaldb.bundles' in found && 'signaldb.trace-index' in found,
@@ -104,17 +112,12 @@ async function checkLine({ tempo }: Ports): Promise<void> {
   assert.ok(lines < lineCount, `the word index left ${lines} lines to search`);
 }
 
-async function total(ports: Ports, metric: string): Promise<number> {
-  const lines = (await get(ports.ops, '/metrics')).split('\n').filter((line) => line.startsWith(metric));
-  return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
-}
-
 async function withFewRequests(ports: Ports, path: string): Promise<string> {
-  const before = await total(ports, 'signaldb_object_store_requests_total');
+  const before = await metricTotal(ports.ops, 'signaldb_object_store_requests_total');
   const body = await get(ports.tempo, path);
   // Scrapes in quick succession get the same text.
   const after = await until(
-    () => total(ports, 'signaldb_object_store_requests_total'),
+    () => metricTotal(ports.ops, 'signaldb_object_store_requests_total'),
     (count) => count > before,
   );
   assert.ok(after - before < hours / 2, `${path} took ${after - before} requests`);
@@ -124,11 +127,11 @@ async function withFewRequests(ports: Ports, path: string): Promise<string> {
 async function checkReads(ports: Ports): Promise<void> {
   await checkLine(ports);
   const read = await until(
-    () => total(ports, 'signaldb_querier_range_read_bytes_total'),
+    () => metricTotal(ports.ops, 'signaldb_querier_range_read_bytes_total'),
     (bytes) => bytes > 0,
   );
-  const fetched = await total(ports, 'signaldb_querier_range_fetched_bytes_total');
+  const fetched = await metricTotal(ports.ops, 'signaldb_querier_range_fetched_bytes_total');
   assert.ok(fetched < read / 2, `the range cache lacked ${fetched} of ${read} bytes`);
   assert.match(await withFewRequests(ports, `/api/traces/${idOf(30)}`), /"hour 30"/);
-  assert.equal(await total(ports, 'signaldb_query_fallbacks_total'), 0);
+  assert.equal(await metricTotal(ports.ops, 'signaldb_query_fallbacks_total'), 0);
 }

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { programOf } from '../../system/programs.ts';
 import { install } from '../install.ts';
@@ -27,6 +27,19 @@ export async function checkOut(commit: string, cacheDir: string): Promise<string
     env: environmentOf(folder),
   });
   return folder;
+}
+
+/** Compiles the services of a release. Returns a folder for `programOf`. */
+export async function compileRelease(checkout: string): Promise<string> {
+  const folder = join(checkout, 'node_modules/.cache/programs');
+  await install(process.execPath, ['scripts/build.ts', 'tests', folder], { cwd: checkout });
+  return folder;
+}
+
+/** Points a link to compiled services. Node resolves it when a process starts, so running ones keep their version. */
+export function selectPrograms(link: string, compiled: string): void {
+  rmSync(link, { force: true });
+  symlinkSync(compiled, link);
 }
 
 /** The file that starts the program `signaldb` of a checkout. */

@@ -10,7 +10,9 @@ export interface Release {
   /** Whether it has the formats of stored-formats.ts. */
   readonly hasDashboards?: boolean;
   /** Whether it has the formats of bucket-formats.ts and directory-formats.ts. */
-  readonly hasBundles?: boolean;
+  readonly hasBackups?: boolean;
+  /** Whether it has the formats of indexed-formats.ts and cluster-formats.ts. It then stores no bundles. */
+  readonly hasRollUps?: boolean;
 }
 
 /** All earlier releases, oldest first. Their programs and their data have to work with this code. */
@@ -31,7 +33,17 @@ export const releases: readonly Release[] = [
     hasPipelines: true,
     hasRules: true,
     hasDashboards: true,
-    hasBundles: true,
+    hasBackups: true,
+  },
+  {
+    commit: '2cff36d7',
+    tenants: ['shop'],
+    flags: [],
+    hasPipelines: true,
+    hasRules: true,
+    hasDashboards: true,
+    hasBackups: true,
+    hasRollUps: true,
   },
 ];
 

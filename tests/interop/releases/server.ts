@@ -7,6 +7,10 @@ import { environmentOf, programIn, repository } from './checkout.ts';
 /** The ports of a running server. */
 export type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops' | 'catalog' | 'control', number>>;
 
+/** The credentials for a server with an authentication file. Other servers ignore them. */
+export const operatorToken = 'token-of-the-operator';
+export const operatorHeaders = { authorization: `Bearer ${operatorToken}` };
+
 /** Runs the single process of a checkout while `use` runs, and then ends it with the signal. */
 export async function withServer<T>(
   checkout: string,
@@ -44,4 +48,10 @@ export async function get(port: number, path: string, tenant = 'default'): Promi
   const text = await response.text();
   assert.equal(response.status, 200, `${path}: ${text}`);
   return text;
+}
+
+/** The sum of a metric's series at an ops port. */
+export async function metricTotal(port: number, metric: string): Promise<number> {
+  const lines = (await get(port, '/metrics')).split('\n').filter((line) => line.startsWith(metric));
+  return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
 }

@@ -8,6 +8,7 @@ import { lokiClient } from '../../system/loki-client.ts';
 import { connectPrometheus } from '../../system/prometheus-client.ts';
 import { ruleClient } from '../../system/rule-client.ts';
 import { until } from '../../system/until.ts';
+import { operatorHeaders } from './server.ts';
 
 type Ports = Readonly<Record<'otlp' | 'tempo' | 'catalog', number>>;
 
@@ -15,7 +16,7 @@ type Ports = Readonly<Record<'otlp' | 'tempo' | 'catalog', number>>;
 export const eagerFlags = ['maintenance', 'all-tables', 'commit'].map((name) => `--writer-${name}-interval-ms=300`);
 
 const tenant = 'formats';
-const headers = { 'x-scope-orgid': tenant };
+const headers = { ...operatorHeaders, 'x-scope-orgid': tenant };
 const hourMs = (Math.floor(Date.now() / 3_600_000) - 2) * 3_600_000;
 /** Enough for a summary. */
 const lineCount = 9000;
@@ -48,7 +49,7 @@ export async function storeFormats(ports: Ports, dataDir: string): Promise<void>
 /** Gives the file of logs a name that marks it as another engine's. */
 async function importLogs(ports: Ports, dir: string): Promise<void> {
   const store = createLocalStore({ dir });
-  const catalog = createRestCatalogClient({ uri: originOf(ports.catalog) });
+  const catalog = createRestCatalogClient({ uri: originOf(ports.catalog), headers: operatorHeaders });
   const plan = async () => (await planFiles({ ...(await catalog.loadTable(tenant, 'logs')), store })).files;
   const [planned] = await until(
     () => plan().catch(() => []),

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { ruleClient, startReceiver } from '../../system/rule-client.ts';
+import { silencesByAmtool } from '../alertmanager/amtool.ts';
 import { certificate, createAlertmanagers, password } from '../alertmanager/servers.ts';
 import { auth, silencesOfTenants, storeAlerts } from '../alertmanager/tenants.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
@@ -62,6 +63,13 @@ export async function run(context: SuiteContext): Promise<void> {
       await storeAlerts(ruleClient(origin), { Down: { pod: hostile, namespace: 'shop' }, Cause: {}, Effect: {} });
       await using browser = await startBrowser();
       await silenceAlert(await Tab.open(browser, origin), () => peer.process.kill());
+
+      await rm(join(dir, peer.process.name), { recursive: true, force: true });
+      await peer.process.restart();
+      // With a saved receiver, the control plane has a copy of each silence too.
+      await ruleClient(origin).json('POST', '/api/receivers', { name: 'hook', url: `${webhook.url}/saved` });
+      await silencesByAmtool(join(program, '../amtool'), origin, dir, 2);
+      context.log('amtool adds, finds, extends, ends and imports silences');
     });
   } finally {
     await managers.stop();

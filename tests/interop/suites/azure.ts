@@ -32,7 +32,7 @@ async function azuriteProgram(cacheDir: string): Promise<string> {
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const program = await azuriteProgram(cacheDir);
   const python = await pythonVenv(cacheDir, pythonPackages, log);
-  const tests = [runScript, 'test', 'object-store/src/object-store.test.ts', '-t', 'Azurite'];
+  const tests = [runScript, 'test', 'packages/storage/object-store/src/object-store.test.ts', '-t', 'Azurite'];
   const { stderr } = await promisify(execFile)(process.execPath, tests, { env: { ...process.env, AZURITE: program } });
   assert.match(stderr, /^Tests:.* \d+ passed/m);
   log('the tests of the object store pass');

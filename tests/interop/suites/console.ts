@@ -5,12 +5,21 @@ import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { sendDemo } from '../../system/demo.ts';
 import { startReceiver } from '../../system/rule-client.ts';
-import { demoAlerts, failingRule, ownRule, previews, quickTyping } from '../console/alert-walks.ts';
+import {
+  demoAlerts,
+  failingRule,
+  hangingRequests,
+  ownRule,
+  previews,
+  quickTyping,
+  routeAlert,
+} from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { buildDashboard } from '../console/building-walks.ts';
 import { causes, whatChanged } from '../console/cause-walks.ts';
 import { dashboards } from '../console/dashboard-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
+import { dropRules, stopFlood } from '../console/drop-walks.ts';
 import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
 import { incident, teamAlert, teamAlertAccounts } from '../console/incident-walks.ts';
 import { exploreLogs } from '../console/log-walks.ts';
@@ -84,6 +93,8 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
       const times = () => timesAndQueries(tab, originOf(ports.routerHttp));
       const objectives = () => makeObjectives(tab, ports);
       const logFields = () => exploreLogs(browser, originOf(ports.routerHttp));
+      const hangs = () => hangingRequests(tab, originOf(ports.routerHttp));
+      const evidence = () => routeAlert(tab, originOf(ports.routerHttp));
       const targets = () => manyTargets(tab, ports);
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
@@ -98,6 +109,7 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
         sql,
         operations,
         runningQueries,
+        dropRules,
         addToDashboard,
         editDashboard,
         hostileData,
@@ -110,6 +122,8 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
         changes,
         ownRule,
         failingRule,
+        hangs,
+        evidence,
         targets,
         hiddenFaults,
         viewDashboards,
@@ -117,6 +131,7 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
         buildDashboard,
         editTogether,
         objectives,
+        stopFlood,
       ].filter(isChosen)) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),

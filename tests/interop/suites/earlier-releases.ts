@@ -9,7 +9,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { upgradeBucket } from '../releases/bucket-formats.ts';
 import { checkOut, environmentOf, repository, unpack } from '../releases/checkout.ts';
+import { upgradeCluster } from '../releases/cluster-formats.ts';
 import { upgradeDirectory } from '../releases/directory-formats.ts';
+import { checkIndexed, storeIndexed, teamFlag } from '../releases/indexed-formats.ts';
 import { metricNames, packedProtoNames, publicNames } from '../releases/names.ts';
 import { checkPushes, sendPushes } from '../releases/pushes.ts';
 import { type Release, releases, shortReleases } from '../releases/releases.ts';
@@ -34,10 +36,11 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-release-'));
     try {
       await upgrade(release, checkout, join(dir, 'data'));
-      if (release.hasBundles) {
+      if (release.hasBackups) {
         await upgradeDirectory(checkout, join(dir, 'directory'));
-        if (!isShort) await upgradeBucket(checkout, join(dir, 'bucket'));
+        if (!isShort) await upgradeBucket(release, checkout, join(dir, 'bucket'));
       }
+      if (release.hasRollUps && !isShort) await upgradeCluster(checkout, join(dir, 'cluster'));
     } finally {
       await rm(dir, { recursive: true, force: true });
     }
@@ -49,7 +52,7 @@ const missing = (before: ReadonlySet<string>, now: ReadonlySet<string>): string[
   [...before].filter((name) => !now.has(name));
 
 async function upgrade(release: Release, checkout: string, dataDir: string): Promise<void> {
-  const { tenants, flags, hasPipelines, hasRules, hasDashboards } = release;
+  const { tenants, flags, hasPipelines, hasRules, hasDashboards, hasRollUps } = release;
   const examples = join(checkout, 'examples/typescript');
   // In every release, this package depends on the libraries that the program imports.
   const cwd = join(checkout, 'services/router');
@@ -68,8 +71,11 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
     return metricNames(await get(ports.ops, '/metrics'));
   };
   const args = [`--data-dir=${dataDir}`, ...flags];
+  const teamFlags = hasRollUps ? [teamFlag(`${dataDir}-accounts.json`)] : [];
   if (hasDashboards)
-    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', (ports) => storeFormats(ports, dataDir));
+    await withServer(checkout, [...args, ...eagerFlags, ...teamFlags], 'SIGTERM', (ports) =>
+      Promise.all([storeFormats(ports, dataDir), hasRollUps && storeIndexed(ports, dataDir)]),
+    );
   const alerts = hasRules ? await withServer(checkout, args, 'SIGTERM', startRules) : undefined;
   // The first round is committed when the server stops. The second one is only in the write-ahead log.
   await withServer(checkout, args, 'SIGTERM', write('a'));
@@ -77,6 +83,7 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
 
   await withServer(repository, args, 'SIGKILL', async (ports) => {
     if (hasDashboards) await checkFormats(ports);
+    if (hasRollUps) await checkIndexed(ports, dataDir);
     for (const tenant of tenants) {
       await sendSignals(ports.otlp, tenant, 'c');
       const all = ['a', 'b', 'c'];

@@ -142,8 +142,10 @@ async function compareWithSql(
   );
   const [fromMs, toMs] = [Math.round(samples[0]![0] * 1000) - 60_000, Math.round(samples.at(-1)![0] * 1000)];
   const one = (await loadObjectives(sourceAt(origin, toMs), 'payment')).find(({ name }) => name === objective)!;
-  const body = `SELECT count(*), round(1 - count(*) FILTER (${isBad}) / count(*) / 0.05, 9) FROM traces
-    WHERE kind = 2 AND start_time > ${fromMs}000000 AND start_time <= ${toMs}000000`;
+  // The rest of the window counts as good.
+  const observed = `${toMs - fromMs} / ${30 * 86_400_000}`;
+  const body = `SELECT count(*), round(1 - count(*) FILTER (${isBad}) / count(*) * ${observed} / 0.05, 9) FROM traces
+    WHERE kind = 2 AND start_time + duration_ns > ${fromMs}000000 AND start_time + duration_ns <= ${toMs}000000`;
   const csv = await (await fetch(`${origin}/api/sql?format=csv`, { method: 'POST', body })).text();
   assert.deepEqual([one.requests, +budgetLeft(one).toFixed(9)], csv.split('\n')[1]?.split(',').map(Number), csv);
   assert.equal(one.minutesWithData, (toMs - fromMs) / 60_000);

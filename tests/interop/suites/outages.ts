@@ -18,10 +18,20 @@ import type { SuiteContext } from '../suite.ts';
 /**
  * Prometheus sends its samples to SignalDB on MinIO, and both evaluate the same rules for one Alertmanager, while parts
  * of SignalDB fail. Each of Prometheus' pages has to arrive in time, and no other. `SITUATIONS=PATTERN` selects some.
+ * `LAYOUTS=one,five` lists the installations that run side by side.
  */
 export const name = 'outages';
 
 type Programs = Record<'prometheus' | 'alertmanager' | 'minio', string>;
+
+/** One installation. Situations mostly sleep, so several installations of a layout share them. */
+interface Lane {
+  readonly processes: 'one' | 'five';
+  /** The names of the situations that lanes of this layout have begun. */
+  readonly taken: Set<string>;
+  /** Resolves when all lanes have started, so that no start delays a page. */
+  started(): Promise<unknown>;
+}
 
 /** Asks every second how far the samples can be read. */
 function startReading(client: ReturnType<typeof ruleClient>) {
@@ -51,7 +61,11 @@ const prometheusConfig = (target: string, ingress: string, alertmanager: string,
   },
 });
 
-async function violationsOf(processes: 'one' | 'five', programs: Programs, { log, isShort = false }: SuiteContext) {
+async function violationsOf(
+  { processes, taken, started }: Lane,
+  programs: Programs,
+  { log, isShort = false }: SuiteContext,
+) {
   await using cleanup = new AsyncDisposableStack();
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-outages-'));
   cleanup.defer(() => rm(dir, { recursive: true, force: true }));
@@ -69,6 +83,7 @@ async function violationsOf(processes: 'one' | 'five', programs: Programs, { log
   });
   cleanup.defer(() => cluster.stop('SIGKILL'));
   await cluster.ready(180_000);
+  if (!isShort) await started();
   const client = ruleClient(`http://127.0.0.1:${cluster.ports.routerHttp}`);
   const target = cleanup.use(await startTarget());
   const ingress = cleanup.use(await startIngress(cluster.ports.routerHttp));
@@ -88,6 +103,8 @@ async function violationsOf(processes: 'one' | 'five', programs: Programs, { log
     await sleep(isShort ? 35_000 : 60_000);
     for (const situation of situationsOf(cluster, ingress, isShort)) {
       if (!new RegExp(process.env.SITUATIONS ?? '').test(situation.name)) continue;
+      if (taken.has(situation.name)) continue;
+      taken.add(situation.name);
       periods.push({ ...situation, fromMs: Date.now() });
       await situation.run();
       endMs = Date.now();
@@ -113,7 +130,21 @@ export async function run(context: SuiteContext): Promise<void> {
     alertmanager: await alertmanagerProgram(context),
     minio: await minioProgram(context.cacheDir, context.log),
   };
-  const layouts = (['one', 'five'] as const).map((processes) => violationsOf(processes, programs, context));
+  const names = (process.env.LAYOUTS ?? (context.isShort ? 'one,five' : 'one,one,five,five,five')).split(',');
+  const taken = { one: new Set<string>(), five: new Set<string>() };
+  assert.ok(
+    names.every((one) => one === 'one' || one === 'five'),
+    'LAYOUTS must list "one" and "five", with commas between them',
+  );
+  const starts = names.map(() => Promise.withResolvers<void>());
+  const layouts = names.map((processes, i) => {
+    const { resolve } = starts[i]!;
+    const started = () => {
+      resolve();
+      return Promise.all(starts.map(({ promise }) => promise));
+    };
+    return violationsOf({ processes, taken: taken[processes], started }, programs, context).finally(resolve);
+  });
   await Promise.allSettled(layouts);
   assert.deepEqual((await Promise.all(layouts)).flat(), []);
 }

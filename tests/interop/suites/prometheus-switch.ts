@@ -75,6 +75,9 @@ async function checkComparison(old: string, url: string): Promise<void> {
         deepStrictEqual(Object.fromEntries(lists.map(([key, all]) => [key, all.map((one) => one.name)])), {
           jobs: ['backup', 'shop'],
           metrics: ['backups_total', 'carts'],
+          series: [],
+          labels: [],
+          expected: [],
           rules: ['Busy'],
           results: ['Busy', 'Quiet', 'job:orders:rate'],
           uncertain: [],

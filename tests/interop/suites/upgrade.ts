@@ -2,7 +2,7 @@
 // firing alerts. Clients that never retry see no failure, those that retry give nothing up, each row is stored once, and
 // no alert resolves or begins again.
 import assert from 'node:assert/strict';
-import { createWriteStream, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { createWriteStream, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,8 +20,7 @@ import { compileServices } from '../../system/programs.ts';
 import { type Receiver, startReceiver } from '../../system/rule-client.ts';
 import { signaldbCommand } from '../../system/signaldb-command.ts';
 import { patientQueries, until } from '../../system/until.ts';
-import { install } from '../install.ts';
-import { checkOut, repository } from '../releases/checkout.ts';
+import { checkOut, compileRelease, repository, selectPrograms } from '../releases/checkout.ts';
 import { releases } from '../releases/releases.ts';
 import { checkRules, startRules } from '../releases/rules.ts';
 import type { SuiteContext } from '../suite.ts';
@@ -47,17 +46,12 @@ interface Version {
 
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const checkout = await checkOut(releases.at(-1)!.commit, cacheDir);
-  const releasedPrograms = join(checkout, 'node_modules/.cache/programs');
-  await install(process.execPath, ['scripts/build.ts', 'tests', releasedPrograms], { cwd: checkout });
+  const releasedPrograms = await compileRelease(checkout);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-upgrade-'));
-  // Node resolves this link when a process starts, so running ones keep their version.
   const programs = join(dir, 'programs');
   const versionOf = (sources: string, compiled: string): Version => ({
     number: JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8')).version,
-    select() {
-      rmSync(programs, { force: true });
-      symlinkSync(compiled, programs);
-    },
+    select: () => selectPrograms(programs, compiled),
   });
   const released = versionOf(checkout, releasedPrograms);
   const current = versionOf(repository, compileServices());

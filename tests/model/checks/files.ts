@@ -134,7 +134,7 @@ async function compare(
     ? decodeIpcStream(await readFile(answer.rows)).batches.flatMap(plainRows)
     : undefined;
   const whole = read ? differenceOf(expected, read.map(spell)) : answer.rows;
-  // SignalDB's SQL shows numbers of the overflow column in their attribute's column. In the files, it has NULL for them.
+  // SignalDB's SQL shows values of the overflow column in their attribute's column. In the files, it has NULL for them.
   const stored = read && table !== userTable ? read : rows;
   if (whole !== undefined) report({ through, question: `all rows of ${table}`, difference: whole });
   answer.conditions.forEach((found, i) => {

@@ -6,7 +6,7 @@ import { differenceOf, narrow } from '../finding.ts';
 import { expectedRows, type SignalTable, signalTables } from '../input.ts';
 import type { PlainObject } from './arrow-values.ts';
 import { type CheckContext, orError, queryRows } from './context.ts';
-import { withShownNumbers } from './shown-numbers.ts';
+import { withShownValues } from './shown-values.ts';
 import { storedRow } from './stored-row.ts';
 
 const through = 'SQL over Flight SQL';
@@ -18,7 +18,7 @@ export async function checkSignalTables(context: CheckContext): Promise<void> {
     let rows: PlainObject[] = [];
     const difference = await orError(async () => {
       rows = await queryRows(context.sql, question);
-      const shown = withShownNumbers(rows);
+      const shown = withShownValues(rows);
       const expected = expectedRows(context.input, table as SignalTable)
         .map(shown)
         .map(spellRow);

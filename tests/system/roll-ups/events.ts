@@ -116,7 +116,7 @@ async function deleteForeign({ twins, random }: World): Promise<void> {
 
 /** Rows that an event sends stay uncommitted. */
 export const events: Readonly<Record<string, (world: World) => Promise<void>>> = {
-  'late rows': ({ twins, late }) => send(twins, late),
+  'late rows': ({ twins, late }) => send(twins, late).then(() => twins.commit()),
   'resent rows': ({ twins, sent }) => send(twins, sent),
   'a pair of Prometheus servers': ({ twins, random, period }) => send(twins, pairIn(random, anyHourOf(random, period))),
   'merged hours': ({ twins }) => twins.commit().then(() => twins.maintain(['compaction'])),

@@ -17,6 +17,8 @@ export interface ModelOptions {
   readonly rounds: number;
   /** How many events happen between two runs of maintenance. */
   readonly eventsAtOnce: number;
+  /** Whether the store moves to another folder once the roll-ups are built. */
+  readonly isMoved?: boolean;
   /** Further settings of the server. */
   readonly flags: readonly string[];
   readonly onProgress?: (text: string) => void;
@@ -104,6 +106,7 @@ export async function runModel(options: ModelOptions): Promise<ModelResult> {
   options.onProgress?.('ingest');
   await twins.chooseRollUps();
   await twins.maintain(['compaction', 'roll-ups'], keepHours);
+  if (options.isMoved) await twins.move();
   result.problems.push(...(await probe(world)));
   await compare('the first maintenance', options.rounds);
   for (const left = Object.keys(events); left.length > 0; ) {

@@ -1,17 +1,17 @@
 // A server with two tenants that get the same rows and the same maintenance. Only one of them gets roll-ups.
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Catalog } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
-import { createLogger, createMetrics, createReadiness, loadConfig } from '@signaldb/runtime';
-import { createSignaldb, type Signaldb, signaldbConfig } from '@signaldb/signaldb';
+import { createLogger } from '@signaldb/runtime';
+import type { Signaldb } from '@signaldb/signaldb';
+import { startSignaldb, testConfig } from '@signaldb/signaldb/testing/start-signaldb';
 import { wantedProperty } from '@signaldb/tables';
 import { type MaintenanceStep, maintainTables } from '../../../services/writer/src/index.ts';
 import type { StoredData } from '../../../services/writer/src/maintenance/tools.ts';
 import { rollUpKinds } from '../../../services/writer/src/side-files/roll-up-kinds.ts';
-import { patientQueries, until } from '../until.ts';
 
 export const tenants = ['rolled', 'raw'] as const;
 export type Tenant = (typeof tenants)[number];
@@ -25,11 +25,7 @@ const accounts = {
 };
 export type Account = keyof typeof accounts;
 
-const ports =
-  'acceptor-otlp-grpc acceptor-otlp-http acceptor-flight router-http router-flight flowctl-grpc flowctl-http';
 const settings = [
-  ...ports.split(' ').map((name) => `--${name}-port=0`),
-  patientQueries,
   '--acceptor-log-fsync=false',
   '--acceptor-repeat-ms-max=0',
   '--writer-commit-interval-ms=1h',
@@ -41,8 +37,8 @@ const settings = [
 export class Twins implements AsyncDisposable {
   readonly #dir = mkdtempSync(join(tmpdir(), 'signaldb-roll-ups-'));
   readonly #logger = createLogger({ level: process.env.VERBOSE ? 'warn' : 'silent' });
-  readonly #flags: readonly string[];
-  readonly store = createLocalStore({ dir: join(this.#dir, 'warehouse') });
+  #flags: readonly string[];
+  store = createLocalStore({ dir: join(this.#dir, 'warehouse') });
   #server: Signaldb | undefined;
 
   constructor(flags: readonly string[]) {
@@ -60,10 +56,17 @@ export class Twins implements AsyncDisposable {
   /** Starts or restarts the server. That commits all rows, and empties the caches. */
   async start(): Promise<void> {
     await this.#server?.close();
-    const readiness = createReadiness();
-    const deps = { logger: this.#logger, metrics: createMetrics(), readiness, fail: assert.ifError };
-    this.#server = await createSignaldb({ ...deps, config: this.#config([]) });
-    await until(async () => Object.values((await readiness.report()).checks).every((state) => state === 'ok'));
+    this.#server = await startSignaldb(this.#flags, { logger: this.#logger });
+  }
+
+  /** Restarts the server with its store in another folder. */
+  async move(): Promise<void> {
+    await this.#server?.close();
+    const [before, dir] = [join(this.#dir, 'warehouse'), join(this.#dir, 'moved')];
+    renameSync(before, dir);
+    this.store = createLocalStore({ dir });
+    this.#flags = this.#flags.map((flag) => flag.replace(before, dir));
+    await this.start();
   }
 
   async request(tenant: Tenant, account: Account, path: string, init: RequestInit = {}) {
@@ -103,7 +106,14 @@ export class Twins implements AsyncDisposable {
   storedData(flags: readonly string[] = [], nowMs = Date.now()): StoredData {
     const { catalog, store } = this;
     const { signal } = new AbortController();
-    return { config: this.#config(flags).writer, catalog, store, logger: this.#logger, signal, now: () => nowMs };
+    return {
+      config: testConfig([...this.#flags, ...flags]).writer,
+      catalog,
+      store,
+      logger: this.#logger,
+      signal,
+      now: () => nowMs,
+    };
   }
 
   async maintain(steps: readonly MaintenanceStep[], ...flags: string[]): Promise<void> {
@@ -118,9 +128,5 @@ export class Twins implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#server?.close();
     rmSync(this.#dir, { recursive: true, force: true });
-  }
-
-  #config(flags: readonly string[]) {
-    return loadConfig(signaldbConfig, { env: {}, argv: [...this.#flags, ...flags] });
   }
 }

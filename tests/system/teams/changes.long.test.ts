@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { WebSocket } from 'ws';
-import { budgetLeft, loadObjectives, samplesOf } from '../../../packages/console/src/web/pages/objectives/budgets.ts';
+import { loadObjectives, samplesOf } from '../../../packages/console/src/web/pages/objectives/budgets.ts';
 import { definitionOf, draftOf } from '../../../packages/console/src/web/pages/objectives/objective-draft.ts';
 import { groupOfObjective } from '../../../packages/console/src/web/pages/objectives/objective-rules.ts';
 import { type Cluster, startCluster } from '../cluster.ts';
@@ -212,11 +212,11 @@ it('keeps apart the budgets of objectives with the same names', async () => {
   );
   const budgets = async (name: keyof typeof accounts) =>
     (await loadObjectives(sourceOf(name)))
-      .map((one) => `${one.group.owner} ${budgetLeft(one).toFixed(2)} ${one.burnRate > 0}`)
+      .map((one) => `${one.group.owner} ${one.failedShare.toFixed(2)} ${one.burnRate > 0}`)
       .sort();
   // A query may fall between the writes of one evaluation.
   const become = (name: keyof typeof accounts, ...expected: string[]) =>
     firstAnswer(async () => expect(await budgets(name)).toEqual(expected));
-  await become('admin', 'bank -11.50 true', 'shop 0.75 true', 'undefined 1.00 false');
-  await become('shop', 'shop 0.75 true', 'undefined NaN false');
+  await become('admin', 'bank 0.50 true', 'shop 0.01 true', 'undefined 0.00 false');
+  await become('shop', 'shop 0.01 true', 'undefined NaN false');
 });

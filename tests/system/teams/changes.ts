@@ -95,6 +95,8 @@ export const attempts: readonly Attempt[] = [
   ['POST /api/silences', silence('namespace', 'shop')],
   ['POST /api/silences', silence('signaldb_team', 'shop')],
   ['POST /api/silences?owner=shop', silence('alertname', 'Up')],
+  ['POST /api/v2/silences', silence('namespace', 'shop')],
+  ['DELETE /api/v2/silence/{silence}', undefined, 404],
   ['DELETE /api/silences/{silence}', undefined, 404],
 
   ['POST /api/receivers', { name: 'new', url: '{url}' }],
@@ -103,6 +105,9 @@ export const attempts: readonly Attempt[] = [
   ['POST /api/receivers/{shopReceiver}/test', undefined, 404],
   ['PUT /api/receivers/{bankReceiver}?owner=shop', { name: 'bank' }],
   ['PUT /api/receivers/{bankReceiver}?owner=', { name: 'bank' }],
+
+  ['POST /api/drop-rules', { signal: 'logs', selector: '{namespace="shop"}' }],
+  ['DELETE /api/drop-rules/a1'],
 
   ['DELETE /api/queries/{query}', undefined, 404],
   ['POST /api/sql', 'DROP VIEW kept'],

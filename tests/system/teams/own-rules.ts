@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
+import { loadAlertValues } from '../../../packages/console/src/web/analysis/index.ts';
 import type { ClusterPorts } from '../ports.ts';
 import { type Receiver, ruleClient, startReceiver } from '../rule-client.ts';
 import { until } from '../until.ts';
@@ -141,6 +142,23 @@ export function testOwnRules({ seed, ruleFile, ports, setTeams }: Scene): void {
       );
     expect(await as('admin').query('forged or ALERTS{alertname="Forged"}')).toEqual([]);
     await as('shop').json('DELETE', '/api/rules/own');
+  });
+
+  it.each([
+    ['promql', 'count by (namespace) (queue)'],
+    ['logql', 'sum(count_over_time({service_name=~".+"}[1h]))'],
+    ['traceql', '{} | count_over_time()'],
+  ] as const)('shows an operator the values that a team’s rule in %s reads', async (language, query) => {
+    const toMs = Date.now();
+    function valuesFor(name: string, owner?: string) {
+      const get = (path: string, params: object) =>
+        as(name).json('GET', `/${path}?${new URLSearchParams({ ...params })}`);
+      const rule = { language, query, range: 3600, owner };
+      return loadAlertValues({ fromMs: toMs - 600_000, toMs, get }, { rule, seriesLabels: {} });
+    }
+    const own = await valuesFor('shop');
+    expect(await valuesFor('admin', 'shop')).toEqual(own);
+    expect(await valuesFor('admin')).not.toEqual(own);
   });
 
   it('applies a team’s silence to its own alerts, until it ends', async () => {

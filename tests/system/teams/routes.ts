@@ -127,6 +127,7 @@ export const current = [
 /** Filtered routes that have tests of their own. Those of silences are in the interop suite `alertmanager`. */
 export const testedApart = [
   '/loki/api/v1/tail',
+  '/api/usage/sources',
   '/api/tables',
   '/api/ignored-objects',
   '/api/sql/describe',
@@ -138,8 +139,13 @@ export const testedApart = [
   '/api/receivers/:id/test',
   '/api/silences',
   '/api/silences/:id',
+  '/api/v2/silences',
+  '/api/v2/silence/:id',
   '/api/queries',
   '/api/queries/:id',
+  '/api/drop-rules',
+  '/api/drop-rules/:id',
+  '/api/drop-preview',
 ];
 
 const below = (base: string, paths: string): string[] => paths.split(' ').map((path) => base + path);

@@ -1,9 +1,9 @@
 // The requests whose work is counted. Their data is from the half hour before the fixed clock's time.
 import { protobufPush } from '@signaldb/loki-streams/testing/push-request';
 import { compressSnappy } from '@signaldb/otlp';
+import { protobufHeaders } from '../../../bench/kit/sender.ts';
 import { logLine, logRequests } from '../../../bench/logs/lines.ts';
 import { scrapes } from '../../../bench/metrics/scrapes.ts';
-import { protobufHeaders } from '../../../bench/post.ts';
 import { makeTraceRequests } from '../../../bench/spans.ts';
 
 /** A request to the router. */

@@ -13,7 +13,7 @@ it('runs in CI each guard that CONTRIBUTING.md names for a promise', () => {
   const ci = read('.ci/run');
   const listed = execFileSync(process.execPath, ['tests/interop/run.ts', '--quick', '--list'], { cwd: root });
   const suites = String(listed).split('\n');
-  const skipped = /release_tests=\(([^)]*)\)/.exec(ci)![1]!.split(/\s+/);
+  const skipped = read('.ci/release-only.txt').split('\n');
   const isRun = (guard: string) =>
     guard.includes('/')
       ? !skipped.includes(guard) &&

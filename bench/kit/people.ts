@@ -1,14 +1,15 @@
 // What people ask while the load arrives: a panel each second, and two long scans in every third minute.
 import { Cluster } from '../fleet/cluster.ts';
 import { workloads } from '../fleet/logs/lines.ts';
-import { uncompressed } from '../post.ts';
-import { pause } from '../system.ts';
+import { exchange, type Reply, uncompressed } from './sender.ts';
+import { pause } from './system.ts';
 
 export interface Asked {
   readonly name: string;
   readonly kind: 'alone' | 'beside scans' | 'scan';
   readonly ms: number;
   readonly error: string | undefined;
+  readonly isShed: boolean;
 }
 
 const step = 15;
@@ -21,13 +22,13 @@ function recent(path: string, parameters: Record<string, string | number>): stri
   return `${path}?${new URLSearchParams(entries.map(([name, value]): [string, string] => [name, String(value)]))}`;
 }
 
-const promql = (query: string): string => recent('/prometheus/api/v1/query_range', { query, step });
+export const promql = (query: string): string => recent('/prometheus/api/v1/query_range', { query, step });
 const logql = (query: string): string => recent('/loki/api/v1/query_range', { query, step });
 const traceql = (q: string): string => recent('/api/metrics/query_range', { q, step });
 const allLines = '{k8s_cluster_name="production"}';
 
 /** Panels of one pod, job or service have another one in each round. Those of the whole cluster are refreshed. */
-function panelsOf(cluster: Cluster, round: number): Record<string, () => string> {
+export function panelsOf(cluster: Cluster, round: number): Record<string, () => string> {
   const { namespace, job, pod } = cluster.namesOf((571 * round) % cluster.pods, 0);
   const logging = `{service_name="${cluster.namesOf(workloads[3 + ((7 * round) % 40)]!.firstSlot, 0).job}"}`;
   const service = `resource.service.name = "svc-${(7 * round) % 50}"`;
@@ -48,25 +49,31 @@ function panelsOf(cluster: Cluster, round: number): Record<string, () => string>
 }
 
 /** Each has another constant, so no cache has its result. */
-const scans: Record<string, (round: number) => string> = {
+export const scans: Record<string, (round: number) => string> = {
   'all lines, after `json`': (round) =>
     logql(`sum by (status) (count_over_time(${allLines} | json | status != "${round}" | __error__="" [${step}s]))`),
   'all spans, by a pattern': (round) =>
     traceql(`{ span.url.path =~ ".*/r1.*${round}.*" } | quantile_over_time(duration, .99) by (resource.service.name)`),
 };
 
+/** Sends a query. A partial result counts as an error. */
+export async function query(url: string, signal?: AbortSignal): Promise<Reply & { error: string | undefined }> {
+  const reply = await exchange(url, { headers: uncompressed, signal });
+  const { status, text } = reply;
+  return {
+    ...reply,
+    error: status === 200 && !text.includes('"PARTIAL"') ? undefined : `${status} ${text.slice(-300)}`,
+  };
+}
+
 /** Asks until a Unix time in milliseconds, and adds each request to `asked`. */
 export async function askUntil(url: string, pods: number, endMs: number, asked: Asked[]): Promise<void> {
   let scanning = 0;
   async function ask(name: string, kind: Asked['kind'], path: string): Promise<void> {
     const beganMs = performance.now();
-    const error = await fetch(url + path, { headers: uncompressed })
-      .then(async (response) => {
-        const text = await response.text();
-        return response.ok && !/"PARTIAL"/.test(text) ? undefined : `${response.status} ${text.slice(-300)}`;
-      })
-      .catch(String);
-    asked.push({ name, kind, ms: performance.now() - beganMs, error });
+    const { error, status } = await query(url + path);
+    asked.push({ name, kind, ms: performance.now() - beganMs, error, isShed: status === 429 || status === 503 });
+    if (error && kind === 'scan') await pause(1000);
   }
   async function showPanels(): Promise<void> {
     const cluster = new Cluster(pods);
