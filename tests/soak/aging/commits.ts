@@ -1,5 +1,6 @@
 // A table commits every five seconds, as a busy one does, and is queried after each commit. Memory may grow only by what
 // the budget's parts report.
+import { longLeases } from '../../../services/signaldb/src/testing/patient-flags.ts';
 import { lokiClient } from '../../system/loki-client.ts';
 import { type AgedOptions, startAgedCluster } from './aged-cluster.ts';
 
@@ -17,7 +18,8 @@ const reportsMax = 10;
 /** Returns the problems. */
 export async function runCommits(options: CommitsOptions, log = console.log): Promise<string[]> {
   const { commits } = options;
-  await using aged = await startAgedCluster({ ...options, flags: { writer: ['--writer-commit-interval-ms=4s'] } });
+  const flags = { writer: ['--writer-commit-interval-ms=4s'], flowctl: [longLeases] };
+  await using aged = await startAgedCluster({ ...options, flags });
   const { routerHttp } = aged.cluster.ports;
   const loki = lokiClient(aged.cluster.ports, { connection: 'close' });
   const committed = (): Promise<number> => aged.total('signaldb_writer_commit_seconds_count');

@@ -109,6 +109,22 @@ describe('leases', () => {
     expect(await at(100_100)).toEqual([false]);
   });
 
+  it('blame nobody for a stall of this process that is shorter than a lease', async () => {
+    const { leases, at, sleepUntil } = setUp();
+    await leases.register(exampleService('a'));
+    await at(25);
+    expect(await sleepUntil(110)).toEqual([true]);
+    expect(await at(134)).toEqual([true]);
+    expect(await at(135)).toEqual([false]);
+  });
+
+  it('end although this process stalls again and again', async () => {
+    const { leases, sleepUntil } = setUp();
+    await leases.register(exampleService('a'));
+    expect(await sleepUntil(90)).toEqual([true]);
+    expect(await sleepUntil(180)).toEqual([false]);
+  });
+
   it('give services of before a restart a whole lease', async () => {
     const { machine } = setUp();
     await machine.propose({ type: 'register', info: exampleService('a'), atMs: 0 });

@@ -33,7 +33,7 @@ export interface Leases {
 interface Beat {
   /** As returned by `now`. */
   readonly atMs: number;
-  /** As returned by `elapsedMs`. */
+  /** As returned by `awakeMs`. */
   readonly heardMs: number;
   readonly metrics: Readonly<Record<string, number>>;
 }
@@ -49,6 +49,9 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
   // service gets a full lease.
   let listeningSinceMs = elapsedMs();
   let lastTickMs = listeningSinceMs;
+  let stalledMs = 0;
+  /** A clock that counts at most half a lease between two ticks. In a stall, heartbeats wait to be read. */
+  const awakeMs = (nowMs = elapsedMs()): number => Math.min(nowMs, lastTickMs + leaseMs / 2) - stalledMs;
 
   const find = (serviceId: string): ServiceRecord => {
     const service = machine.state.services.get(serviceId);
@@ -69,7 +72,7 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
   return {
     async register(info) {
       const atMs = now();
-      beats.set(info.serviceId, { atMs, heardMs: elapsedMs(), metrics: {} });
+      beats.set(info.serviceId, { atMs, heardMs: awakeMs(), metrics: {} });
       const epoch = await proposeOrThrow<number>(machine, { type: 'register', info, atMs });
       logger.info({ serviceId: info.serviceId, role: info.role, location: info.location, epoch }, 'service registered');
       return { serviceId: info.serviceId, epoch, leaseMs: leaseOf(info) };
@@ -82,7 +85,7 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
           `"${serviceId}" has registered again since (epoch ${service.epoch}).`,
         );
       }
-      beats.set(serviceId, { atMs: now(), heardMs: elapsedMs(), metrics });
+      beats.set(serviceId, { atMs: now(), heardMs: awakeMs(), metrics });
       if (service.healthy) return;
       await proposeOrThrow(machine, { type: 'set-health', serviceId, epoch: service.epoch, healthy: true });
       logger.info({ serviceId }, 'service healthy again');
@@ -90,9 +93,11 @@ export function createLeases({ machine, logger, leaseMs, forgetAfterMs, now, ela
     status: (serviceId) => statusOf(find(serviceId)),
     list: () => [...machine.state.services.values()].map(statusOf),
     async tick() {
-      const tickMs = elapsedMs();
-      if (tickMs - lastTickMs > leaseMs) listeningSinceMs = tickMs;
-      lastTickMs = tickMs;
+      const nowMs = elapsedMs();
+      const tickMs = awakeMs(nowMs);
+      if (nowMs - lastTickMs > leaseMs) listeningSinceMs = tickMs;
+      stalledMs = nowMs - tickMs;
+      lastTickMs = nowMs;
       for (const { info, epoch, healthy } of machine.state.services.values()) {
         const { serviceId } = info;
         const silentMs = tickMs - Math.max(beats.get(serviceId)?.heardMs ?? listeningSinceMs, listeningSinceMs);
