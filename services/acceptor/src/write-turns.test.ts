@@ -6,7 +6,7 @@ import { type Write, WriteTurns } from './write-turns.ts';
 
 const flood: Write = { tenant: 'a', signal: 'logs', origin: 'node-1', bytes: 1 << 20 };
 
-function simulate() {
+function simulate(costMs = 20) {
   const host = new SimulatedHost();
   const backlog = new WriterBacklog(
     100,
@@ -19,8 +19,8 @@ function simulate() {
     const beganMs = host.now();
     const refusal = await turns.wait({ ...flood, ...write }, () => isGone).catch(({ message }) => message);
     if (refusal) return refusal;
-    host.work(20);
-    return host.now() - 20 - beganMs;
+    host.work(costMs);
+    return host.now() - costMs - beganMs;
   }
   return { host, backlog, send };
 }
@@ -135,19 +135,22 @@ it('slows a lone sender down, but never rejects it, while the writer stands stil
   expect(await outcome).toBe(1510);
 });
 
-it('lets small requests wait as long as usual ones, because a new acceptor knows no usual rates', async () => {
-  const { host, send } = simulate();
+it.each([
+  ['as long as usual ones, because a new acceptor knows no usual rates', 500, 5, 1100],
+  ['as long as it takes while they are few, because then the machine is slow', 100, 100, 3100],
+])('lets small requests wait %s', async (_, count, costMs, lastAfterMs) => {
+  const { host, send } = simulate(costMs);
   const small = { bytes: 1000 };
-  const queued = Array.from({ length: 120 }, () => send(small));
-  await host.run(1100);
+  const queued = Array.from({ length: count }, () => send(small));
+  await host.run(lastAfterMs);
   const outcomes = Promise.all([...queued, send(small)]);
-  await host.run(2000);
+  await host.run(10_000);
   expect((await outcomes).filter((outcome) => typeof outcome === 'string')).toEqual([]);
 });
 
 it('rejects a flood of small requests too', async () => {
   const { host, send } = simulate();
-  for (let i = 0; i < 200; i++) void send({ bytes: 1000 });
+  for (let i = 0; i < 500; i++) void send({ bytes: 1000 });
   await host.run(3100);
   const outcome = send({ bytes: 1000 });
   await host.run(2000);

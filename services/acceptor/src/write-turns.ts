@@ -17,6 +17,8 @@ export interface Write {
 
 /** Small requests take their own turns, because many senders may share an address. */
 const smallBytesMax = 64 << 10;
+/** While fewer small requests wait, none is rejected: they hold little memory, and only a slow machine delays them. */
+const smallWaitingMin = 256;
 /** A request is rejected if it would stand behind one that has waited so long, or has itself waited twice as long. */
 const [surgeWaitMsMax, waitMsMax] = [1000, 3000];
 const waitMsMaxOf = (workClass: string): number => (workClass === 'surges' ? surgeWaitMsMax : waitMsMax);
@@ -34,6 +36,7 @@ export class WriteTurns {
   readonly #rates: UsualRates;
   /** When a large request of a surge last had its turn. */
   #surgeMs = 0;
+  #smallWaiting = 0;
 
   constructor(backlog?: Pick<WriterBacklog, 'hasRoom'>, scheduler: Scheduler = threadScheduler) {
     this.#backlog = backlog;
@@ -49,9 +52,13 @@ export class WriteTurns {
 
   /** Call this before a body is read. @throws Refusal if its sender is among the heaviest in an overload */
   check(write: Write): void {
-    if (!this.#scheduler.isBusy) return;
+    if (!this.#scheduler.isBusy || this.#isSpared(write)) return;
     const { account, workClass } = this.#newTask(write);
     if (this.#scheduler.isOverloaded(account, waitMsMaxOf(workClass))) this.#reject(write);
+  }
+
+  #isSpared({ bytes }: Write): boolean {
+    return bytes <= smallBytesMax && this.#smallWaiting < smallWaitingMin;
   }
 
   #reject(write: Write): never {
@@ -70,8 +77,13 @@ export class WriteTurns {
     const [task, beganMs] = [this.#newTask(write), host.now()];
     const isUsual = this.#rates.isUsual(keyOf(write), write.bytes);
     this.#rates.add(keyOf(write), write.bytes);
-    if (!(await this.#scheduler.wait(task, 2 * waitMsMaxOf(task.workClass)))) this.#reject(write);
-    if (!isUsual && write.bytes > smallBytesMax) this.#surgeMs = host.now();
+    const isSmall = write.bytes <= smallBytesMax;
+    const msMax = this.#isSpared(write) ? Infinity : 2 * waitMsMaxOf(task.workClass);
+    if (isSmall) this.#smallWaiting++;
+    const hasTurn = await this.#scheduler.wait(task, msMax);
+    if (isSmall) this.#smallWaiting--;
+    if (!hasTurn) this.#reject(write);
+    if (!isUsual && !isSmall) this.#surgeMs = host.now();
     // A client that leaves at once, such as a closing page, hasn't given up.
     if (host.now() - beganMs < surgeWaitMsMax) return;
     this.#rates.noteOverload();
