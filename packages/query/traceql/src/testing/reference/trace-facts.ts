@@ -20,23 +20,21 @@ const unnumbered: TreeNumbers = { left: 0n, right: 0n, parent: 0n };
 /** Information about a whole trace. No definition depends on the order in which spans are stored. */
 export class TraceFacts {
   readonly trace: PlainTrace;
+  /** The earliest span without a parent id. Undefined if there is none. */
+  readonly root: PlainSpan | undefined;
   readonly #ids: ReadonlyMap<PlainSpan, Ids>;
   readonly #byId: ReadonlyMap<string, readonly PlainSpan[]>;
   #numbers: ReadonlyMap<PlainSpan, TreeNumbers> | undefined;
 
   constructor(trace: PlainTrace) {
     this.trace = trace;
+    this.root = trace.spans.filter((span) => span.parentSpanId === undefined).toSorted(inOrder)[0];
     this.#ids = separateServers(trace.spans);
     this.#byId = Map.groupBy(trace.spans, (span) => this.#idsOf(span).spanId);
   }
 
   #idsOf(span: PlainSpan): Ids {
     return this.#ids.get(span) ?? span;
-  }
-
-  /** The earliest span without a parent id. Undefined if there is none. */
-  get root(): PlainSpan | undefined {
-    return this.trace.spans.filter((span) => span.parentSpanId === undefined).toSorted(inOrder)[0];
   }
 
   get startNs(): bigint {
