@@ -204,6 +204,7 @@ it('uses a single-use refresh token once at several routers, which store it only
   await atAnotherRouter().refresh(refresh!, { list: away, change: away });
   await atAnotherRouter().refresh(refresh!, { ...documents, list: away });
   expect(stored.size).toBe(1);
+  expect(log).toMatch(/the control plane is away.*cannot share a renewal or sign-out/);
 });
 
 const respond = (path: string, status: number, body: object | string) => () =>

@@ -132,8 +132,9 @@ export class SignIn {
   }
 
   #sharedIn(documents: DocumentStore): SharedRenewals {
-    const { clusterKey } = this.#options;
-    return new SharedRenewals({ documents, key: clusterKey.derive('OpenID Connect renewals'), now: clusterKey.now });
+    const { clusterKey, logger } = this.#options;
+    const key = clusterKey.derive('OpenID Connect renewals');
+    return new SharedRenewals({ documents, key, now: clusterKey.now, logger });
   }
 
   #tokensOf(response: OpenId.TokenEndpointResponse & OpenId.TokenEndpointResponseHelpers): Tokens {

@@ -3,22 +3,19 @@
 import { createHmac } from 'node:crypto';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { DocumentRecord, DocumentStore } from '@signaldb/protocol';
+import type { Logger } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
+import { reasonOf } from './oidc-provider.ts';
 import { keptMs } from './oidc-renewals.ts';
 
 const place = { tenant: 'default', kind: 'renewal' };
-/** Users stay signed in while the control plane is unavailable. */
 const waitMsMax = 2000;
-const ifPossible = <T>(call: Promise<T>): Promise<T | undefined> =>
-  orAfter(
-    call.catch(() => undefined),
-    waitMsMax,
-  );
 
 interface Options {
   readonly documents: DocumentStore;
   readonly key: Uint8Array;
   readonly now: () => number;
+  readonly logger: Pick<Logger, 'error'>;
 }
 
 /** The running and the recent uses of refresh tokens at all routers. */
@@ -33,16 +30,26 @@ export class SharedRenewals {
     return createHmac('sha256', this.#options.key).update(`${purpose} ${text}`).digest();
   }
 
+  /** Users stay signed in while the control plane is unavailable. */
+  async #ifPossible<T>(call: Promise<T>): Promise<T | undefined> {
+    const outcome = await orAfter(Promise.allSettled([call]), waitMsMax);
+    if (outcome?.[0].status === 'fulfilled') return outcome[0].value;
+    const reason = outcome ? reasonOf(outcome[0].reason) : `no response within ${waitMsMax} ms`;
+    this.#options.logger.error({ reason }, 'cannot share a renewal or sign-out with other routers');
+    return undefined;
+  }
+
   async #listOf(subject: string): Promise<{ prefix: string; found: DocumentRecord[] | undefined }> {
     const prefix = `${this.#derive('subject', subject).toString('hex')} `;
-    const all = await ifPossible(this.#options.documents.list(place));
+    const all = await this.#ifPossible(this.#options.documents.list(place));
     return { prefix, found: all?.filter(({ id }) => id.startsWith(prefix)) };
   }
 
   #store(id: string, content?: { readonly sealed?: string }): Promise<unknown> {
     const json = content && JSON.stringify({ version: 1, ...content });
     const expiresAtMs = Math.floor(this.#options.now()) + keptMs;
-    return ifPossible(this.#options.documents.change({ ...place, id, owner: id.split(' ')[0], json, expiresAtMs }));
+    const change = { ...place, id, owner: id.split(' ')[0], json, expiresAtMs };
+    return this.#ifPossible(this.#options.documents.change(change));
   }
 
   /**
