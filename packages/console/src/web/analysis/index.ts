@@ -19,8 +19,8 @@ export { findAlert, loadFirings, ownFiring, periodOfAlert } from './alert/find-a
 export { loadAlertDifferences, loadAlertTraces } from './alert/traces.ts';
 export { type AlertValues, faultPeriod, loadAlertValues } from './alert/values.ts';
 export { alertParams, loadAlerts } from './alerts.ts';
-export { changeKinds } from './change-kinds.ts';
-export { confinementText, loadChangedServices, type RankedChange } from './change-ranking.ts';
+export { changeKinds } from './changes/change-kinds.ts';
+export { confinementText, loadChangedServices, type RankedChange } from './changes/change-ranking.ts';
 export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
 export { exactSpansMax, loadRequestDurations } from './durations.ts';
 export { firstVersionOf, groupKey, loadExample, loadExceptions } from './exceptions/groups.ts';

@@ -1,5 +1,5 @@
 // The services that changed around the start of an alert.
-import { loadChangedServices } from '../change-ranking.ts';
+import { loadChangedServices } from '../changes/change-ranking.ts';
 import type { Source } from '../source.ts';
 import { subjectsOf } from './examples.ts';
 import type { FoundAlert } from './find-alert.ts';

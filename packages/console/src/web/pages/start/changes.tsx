@@ -1,8 +1,8 @@
 // The panel "What changed": the services that differ from the time before, or all changes of one service.
 import { useState } from 'preact/hooks';
-import { changeKinds } from '../../analysis/change-kinds.ts';
-import { confinementText, loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
-import { isErrorLine, isRejected } from '../../analysis/changes.ts';
+import { changeKinds } from '../../analysis/changes/change-kinds.ts';
+import { confinementText, loadChangedServices, type RankedChange } from '../../analysis/changes/change-ranking.ts';
+import { isErrorLine, isRejected } from '../../analysis/changes/changes.ts';
 import { causeLeadMs, type Deployment, namesService } from '../../analysis/deployments.ts';
 import { orLastDay } from '../../analysis/long-ranges.ts';
 import type { Period } from '../../analysis/samples.ts';

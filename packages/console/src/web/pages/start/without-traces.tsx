@@ -1,5 +1,5 @@
 // The first page of a tenant that has no requests: its targets, logs and dashboards.
-import { isErrorLine } from '../../analysis/changes.ts';
+import { isErrorLine } from '../../analysis/changes/changes.ts';
 import { unixNs } from '../../analysis/source.ts';
 import { listDashboards } from '../../client/dashboards.ts';
 import { filteredLink } from '../../client/service-filter.ts';

@@ -1,10 +1,10 @@
 // Finds the version, pod or node to which a change is confined.
-import { isRequest, matcher, quote } from '../model/queries.ts';
+import { isRequest, matcher, quote } from '../../model/queries.ts';
+import { serviceField } from '../services.ts';
+import type { Source } from '../source.ts';
 import { changeKinds } from './change-kinds.ts';
 import { isErrorLine, isRejected } from './changes.ts';
 import { type Change, Measures, type Period, type Points, valuesOf } from './measures.ts';
-import { serviceField } from './services.ts';
-import type { Source } from './source.ts';
 
 /** Resource attributes. The last two stand in for those of Kubernetes. */
 const dimensions = [

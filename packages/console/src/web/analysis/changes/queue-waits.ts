@@ -1,14 +1,14 @@
 // Finds consumers that lag behind their queue. No span lasts as long as a message waits, so the wait is read from
 // examples: from the end of the span that sent a message to the start of the one that consumes it.
 
-import { msOfNs } from '../model/format.ts';
-import { quote } from '../model/queries.ts';
-import { totalOf } from '../model/series.ts';
-import { hexId, type OtlpTrace } from '../model/traces/span-tree.ts';
+import { msOfNs } from '../../model/format.ts';
+import { quote } from '../../model/queries.ts';
+import { totalOf } from '../../model/series.ts';
+import { hexId, type OtlpTrace } from '../../model/traces/span-tree.ts';
+import { serviceField } from '../services.ts';
+import { findTraces, labelsOf, type Source } from '../source.ts';
 import { changeKinds } from './change-kinds.ts';
 import { endsOf, Measures, type Period, type Points, valuesOf } from './measures.ts';
-import { serviceField } from './services.ts';
-import { findTraces, labelsOf, type Source } from './source.ts';
 
 const [consumersMax, laggingMax, examplesMax, stepsMax] = [20, 3, 10, 24];
 const concurrentMax = 4;

@@ -1,9 +1,12 @@
 // Finds the measures of services that have changed in a time range, against the time before.
-import { allLogs, anyOfPattern, isRequest } from '../model/queries.ts';
-import { sumOf, totalOf } from '../model/series.ts';
-import { fittedStep, overviewStep } from '../model/time-range.ts';
+import { allLogs, anyOfPattern, isRequest } from '../../model/queries.ts';
+import { sumOf, totalOf } from '../../model/series.ts';
+import { fittedStep, overviewStep } from '../../model/time-range.ts';
+import { exceptionLines, typeInSpans } from '../exceptions.ts';
+import { filterOf, loadPeerCalls, type PeerCalls } from '../peers.ts';
+import { serviceField } from '../services.ts';
+import type { Source } from '../source.ts';
 import { type ChangePoint, earlierStepsMin } from './change-point.ts';
-import { exceptionLines, typeInSpans } from './exceptions.ts';
 import {
   type Change,
   endsOf,
@@ -15,9 +18,6 @@ import {
   type Points,
   valuesOf,
 } from './measures.ts';
-import { filterOf, loadPeerCalls, type PeerCalls } from './peers.ts';
-import { serviceField } from './services.ts';
-import type { Source } from './source.ts';
 
 const [minuteStepsMin, stepsMax] = [20, 120];
 const busyRowsMin = 2_000_000;

@@ -1,9 +1,9 @@
 // A fault that is older than twice the time range looks like the normal state. If something is known to be wrong, the
 // comparison reaches further back.
-import { loadFiringAlerts } from './alerts.ts';
+import { loadFiringAlerts } from '../alerts.ts';
+import type { Source } from '../source.ts';
 import { loadServiceChanges, type ServiceChanges } from './changes.ts';
 import type { Change } from './measures.ts';
-import type { Source } from './source.ts';
 
 const hourMs = 3_600_000;
 /** Over hours, traffic rises with the time of day. */

@@ -1,5 +1,5 @@
 // The measures that are watched for changes: what counts as a change of each, how much it weighs, and its description.
-import { type Format, formatNumber, formatRate, formatSeconds, formatShare } from '../model/format.ts';
+import { type Format, formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import type { ChangeRule } from './change-point.ts';
 
 interface Kind {

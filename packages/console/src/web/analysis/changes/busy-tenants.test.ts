@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
+import type { Source } from '../source.ts';
 import { loadChangedServices } from './change-ranking.ts';
-import type { Source } from './source.ts';
 
 const toMs = 36_000_000;
 

@@ -1,9 +1,9 @@
 // Counts and sums of spans and log lines by step, and the changes in their ratios.
-import { type Series, sumOf } from '../model/series.ts';
+import { type Series, sumOf } from '../../model/series.ts';
+import type { ReadSeries } from '../peers.ts';
+import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs, withManySeries } from '../source.ts';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { type ChangePoint, findChange, type Step } from './change-point.ts';
-import type { ReadSeries } from './peers.ts';
-import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs, withManySeries } from './source.ts';
 
 export interface Change extends ChangePoint {
   readonly kind: ChangeKind;

@@ -1,12 +1,12 @@
 // Ranks the services that have changed. A fault spreads along calls, so a change that a neighbour explains weighs less.
 
+import type { Source } from '../source.ts';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { loadCallChanges, loadServiceChanges, sampledPeriods } from './changes.ts';
 import { type Confinement, loadConfinements } from './confinement.ts';
 import { loadEarlierChanges } from './earlier-changes.ts';
 import type { Change } from './measures.ts';
 import { loadQueueChanges } from './queue-waits.ts';
-import type { Source } from './source.ts';
 
 export interface RankedChange extends Change {
   /** The service whose own change explains this one. */
