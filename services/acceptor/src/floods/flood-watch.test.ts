@@ -60,9 +60,9 @@ describe('bytes', () => {
 });
 
 /** An acceptor of two, after a minute in which the tenant has sent to the other. */
-function open() {
+function open(limits = {}) {
   const cluster = { nowMs: t0, acceptors: 2 };
-  const [registry, metrics] = [new SeriesRegistry({ nowMs: () => cluster.nowMs }), createMetrics()];
+  const [registry, metrics] = [new SeriesRegistry({ ...limits, nowMs: () => cluster.nowMs }), createMetrics()];
   const watch = new FloodWatch({
     registry,
     metrics,
@@ -80,13 +80,15 @@ function open() {
     }
     return namesIn(watch.figures());
   }
-  function store(payload: Uint8Array, encoding: 'protobuf' | 'remote-write-1'): void {
-    appender.append(payload, encoding, { session, tenant: 't' });
-    appender.commit(1);
+  function store(payload: Uint8Array, encoding: 'protobuf' | 'remote-write-1'): number {
+    const { excess } = appender.append(payload, encoding, { session, tenant: 't' });
+    if (excess) appender.rollback();
+    else appender.commit(1);
     watch.add({ tenant: 't', signal: 'metrics', encoding }, payload);
+    return excess?.length ?? 0;
   }
   pass(6);
-  return { cluster, watch, pass, store };
+  return { cluster, registry, watch, pass, store };
 }
 
 it.each([
@@ -121,8 +123,29 @@ it.each<[string, string, (i: number) => object]>([
     samples,
   }));
   const payload = remoteWritePayload(remoteWriteProtobuf(series, 1), { arrivalMs: cluster.nowMs, isSnappy: false });
-  const send = (): void => store(payload, 'remote-write-1');
+  const send = () => store(payload, 'remote-write-1');
   expect([pass(1, send), pass(4, send), pass(3)]).toEqual([named, named, '']);
+});
+
+it.each([
+  ['the same metric', 1200, true, {}, 'user'],
+  ['the same metric, with time to spare,', 0, false, {}, 'user'],
+  ['another metric', 0, true, { __name__: 'n' }, 'user'],
+  ['another namespace', 0, true, { namespace: 'bank' }, 'user'],
+  ['a deployment', 0, true, {}, 'pod'],
+])('a second burst of %s loses %d series', (_, rejected, isStrained, other, label) => {
+  const { cluster, registry, store } = open({ floodGrowthMax: 3000 });
+  function send(labels: object, from: number): number {
+    const series = Array.from({ length: 2100 }, (_, i) => ({
+      labels: { ...labels, [label]: `${from + i}` },
+      samples: [[cluster.nowMs, 1] as const],
+    }));
+    const options = { arrivalMs: cluster.nowMs, isSnappy: false };
+    return store(remoteWritePayload(remoteWriteProtobuf(series, 1), options), 'remote-write-1');
+  }
+  const first = { __name__: 'm', namespace: 'shop' };
+  registry.isStrained = isStrained;
+  expect([send(first, 0), send({ ...first, ...other }, 2100), send(first, 0)]).toEqual([0, rejected, 0]);
 });
 
 it('names a metric of OTLP as PromQL does', () => {

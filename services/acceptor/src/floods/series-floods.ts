@@ -68,15 +68,17 @@ export class SeriesFloods {
       this.#usual.set(key, suspect.count);
       this.#suspects.delete(key);
     }
-    this.#listUnnamed();
+    this.#listSuspects();
   }
 
-  /** Requests are read for the largest few, and not for those that have long stopped. */
-  #listUnnamed(): void {
+  /** Requests are read for the largest few without a name, unless they have long stopped. Named metrics are limited. */
+  #listSuspects(): void {
     this.#unnamed = [...this.#suspects]
       .filter(([, { source, steadyTicks }]) => !source && steadyTicks < slowEndingTicks)
       .sort(([, a], [, b]) => b.count - a.count)
       .slice(0, reportedMax);
+    const metrics = [...this.#suspects].filter(([key, { source }]) => source && key !== namespaceKey(key));
+    this.#registry.setFloods(this.#tenant, new Map(metrics.map(([key]) => [key, Math.round(this.#usual.get(key) ?? 0)])));
   }
 
   #name(key: number, suspect: Suspect): void {
@@ -123,7 +125,7 @@ export class SeriesFloods {
       this.#suspects.set(key, suspect);
     }
     this.#lastTotal = this.#registry.liveOf(this.#tenant);
-    this.#listUnnamed();
+    this.#listSuspects();
   }
 
   /** @param isRejected whether a limit has lately rejected series of a source, which then can't grow */

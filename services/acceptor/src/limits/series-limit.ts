@@ -1,5 +1,6 @@
 // Rejects the samples of new series beyond what the writers can hold: docs/design/series-limit.md.
 import { hash } from 'node:crypto';
+import { performance } from 'node:perf_hooks';
 import type { Catalog } from '@signaldb/iceberg';
 import { createSignalAppender, labelsOfExcess, SeriesRegistry, withoutExcess } from '@signaldb/otlp-rows';
 import { floodMetric, type SeriesMemory } from '@signaldb/protocol';
@@ -25,7 +26,7 @@ export interface SeriesLimit {
 
 export interface SeriesLimitOptions {
   readonly seriesMax: number;
-  /** Whether the real size of series in the writer limits them too, since labels may be long. */
+  /** Whether no limit was set. The real size of series in the writer then limits them too, and floods stop early. */
   readonly followsMemory: boolean;
   readonly catalog: Pick<Catalog, 'listNamespaces'>;
   readonly rejections: Rejections;
@@ -36,6 +37,8 @@ export interface SeriesLimitOptions {
 }
 
 const sweepIntervalMs = 60_000;
+/** The memory may hold more of a flood, but on a busy thread its commits and queries would delay everybody else. */
+const [floodGrowthMax, busyShareMax] = [250_000, 0.7];
 /** How often room is made while it is short. */
 const reliefIntervalMs = 3000;
 
@@ -44,6 +47,7 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
   const { seriesMax, rejections, metrics, logger } = options;
   const registry = new SeriesRegistry({
     seriesMax,
+    ...(options.followsMemory && { floodGrowthMax }),
     exemptMetrics: [rejectionsMetric, floodMetric, 'signaldb_receiver_failing'],
   });
   const gauge = (name: string, help: string, value: () => number) =>
@@ -63,7 +67,11 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
   const forgetDeleted = deletedTenantsForgetter(registry, options);
   let isShort = false;
   let { replacements } = registry;
+  /** The last few readings, because scrapes and commits come in bursts. */
+  const readings = [performance.eventLoopUtilization()];
   const relief = everyTick(reliefIntervalMs, () => {
+    registry.isStrained = performance.eventLoopUtilization(readings[0]).utilization > busyShareMax;
+    if (readings.push(performance.eventLoopUtilization()) > 4) readings.shift();
     if (isShort) registry.releaseBackfills();
     if (isShort || registry.live >= seriesMax) void forgetDeleted();
     if (replacements !== registry.replacements) options.onReplaced();
@@ -89,12 +97,7 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
       const sampled = labelsOfExcess(earlier?.payload ?? payload, encoding, spread(excess));
       sample.add(sampled);
       const tenantSeries = registry.liveOf(tenant);
-      const cause = registry.isFull(tenant)
-        ? `the labels of ${tenantSeries} live series fill their part of the memory`
-        : `the acceptor has reached its limit of ${seriesMax} live series (acceptor.seriesMax)`;
-      const general =
-        `${cause}, so samples of new series are rejected. ` +
-        'Send fewer series, or ask the operator to raise memory.bytesMax, from which the limit follows. A series stops counting 10 minutes after its last sample';
+      const general = `${reasonOf(registry, tenant)}. A series stops counting 10 minutes after its last sample`;
       if (!samples.has(tenant))
         logger.warn({ tenant, tenantSeries, ...sample.cause(), reason: general }, 'samples of new series are rejected');
       samples.set(tenant, sample);
@@ -115,6 +118,17 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
       relief.close();
     },
   };
+}
+
+/** Why new series of a tenant are rejected, with the remedy. */
+function reasonOf(registry: SeriesRegistry, tenant: string): string {
+  const isFull = registry.isFull(tenant);
+  if (!isFull && registry.live < registry.seriesMax && registry.hasStoppedFlood(tenant))
+    return `a metric has gained ${registry.floodGrowthMax} series in a flood while SignalDB is busy, so samples of its new series are rejected. Remove the label that has exploded, or ask the operator to set acceptor.seriesMax, which lets a flood grow to that limit`;
+  const cause = isFull
+    ? `the labels of ${registry.liveOf(tenant)} live series fill their part of the memory`
+    : `the acceptor has reached its limit of ${registry.seriesMax} live series (acceptor.seriesMax)`;
+  return `${cause}, so samples of new series are rejected. Send fewer series, or ask the operator to raise memory.bytesMax, from which the limit follows`;
 }
 
 /** Returns a function that forgets the series of the tenants that have left the catalog since its last call. */

@@ -20,6 +20,8 @@ const originSeconds = 2 ** 29;
 export interface SeriesRegistryOptions {
   /** The limit of live series of all tenants. Default: none. */
   readonly seriesMax?: number;
+  /** How many series a metric may gain in a flood while the process is strained. Default: any number. */
+  readonly floodGrowthMax?: number;
   /** The metrics of which a few series are accepted beyond the limit, because they report its cause. */
   readonly exemptMetrics?: readonly string[];
   /** Unix time in milliseconds. */
@@ -46,6 +48,8 @@ export interface TenantSeries {
   readonly numberings: Map<string, Numbering>;
   live: number;
   readonly shares: SeriesShares;
+  /** The usual numbers of the metrics that flood it, by `sourceKey`. */
+  floods?: ReadonlyMap<number, number>;
   /** Its live series when it became full. 0 while it is not. */
   liveWhenFull: number;
   /** By how many its recent new series with old samples outnumber those with current ones. Above 0, it backfills. */
@@ -57,9 +61,12 @@ export interface TenantSeries {
 /** The numbers of all tenants' series, and the limit of live series. See docs/design/series-limit.md. */
 export class SeriesRegistry {
   readonly seriesMax: number;
+  readonly floodGrowthMax: number;
   readonly nowMs: () => number;
   /** The tenants whose series take more than their share of the writer's memory, whatever their number is. */
   fullTenants: ReadonlySet<string> = new Set();
+  /** Floods are stopped only while this is set. */
+  isStrained = false;
   readonly #shares: FairShares;
   readonly #exemptNames: readonly Buffer[];
   #exempted = 0;
@@ -74,10 +81,12 @@ export class SeriesRegistry {
 
   constructor({
     seriesMax = Number.POSITIVE_INFINITY,
+    floodGrowthMax = Number.POSITIVE_INFINITY,
     exemptMetrics = [],
     nowMs = Date.now,
   }: SeriesRegistryOptions = {}) {
     this.seriesMax = seriesMax;
+    this.floodGrowthMax = floodGrowthMax;
     this.nowMs = nowMs;
     this.#startMs = nowMs();
     this.#exemptNames = exemptMetrics.map((name) => Buffer.from(name));
@@ -157,10 +166,17 @@ export class SeriesRegistry {
     return tenant?.backfilled === 0 && tenant.live > 0 && (tenant.staysFull || this.fullTenants.has(name));
   }
 
+  /** Names the metrics that flood a tenant: their usual numbers of series, by `sourceKey`. */
+  setFloods(name: string, floods: ReadonlyMap<number, number>): void {
+    const tenant = this.#tenants.get(name);
+    if (tenant) tenant.floods = floods;
+  }
+
   /** Whether one more series of a tenant's source may become live. */
   hasRoom(tenant: TenantSeries, source: number): boolean {
     const { name, shares } = tenant;
     if (this.#isLifted) return true;
+    if (this.#isStopped(tenant, source)) return false;
     tenant.liveWhenFull = this.isFull(name) ? tenant.liveWhenFull || tenant.live : 0;
     if (tenant.liveWhenFull > 0)
       return shares.hasRoom(source, tenant.liveWhenFull, fullExtraShare * tenant.liveWhenFull);
@@ -168,6 +184,17 @@ export class SeriesRegistry {
     if (this.#shares.hasRoom(name, this.#tenants.size, this.#live)) return this.#live < ceiling * this.seriesMax;
     const extra = extraShare * this.seriesMax;
     return shares.hasRoom(source, this.seriesMax, extra) && this.#live + 1 <= this.seriesMax + extra;
+  }
+
+  /** Whether a metric of a tenant has gained as many series as a flood may. */
+  hasStoppedFlood(name: string): boolean {
+    const tenant = this.#tenants.get(name);
+    return tenant?.floods?.keys().some((source) => this.#isStopped(tenant, source)) ?? false;
+  }
+
+  #isStopped({ floods, shares }: TenantSeries, source: number): boolean {
+    const usual = this.isStrained ? floods?.get(source) : undefined;
+    return usual !== undefined && (shares.counts.get(source) ?? 0) >= usual + this.floodGrowthMax;
   }
 
   /** Admits every series while the synchronous function `decode` runs. */
