@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlPlane } from '@signaldb/cluster';
-import { type GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, checkName, isCatalogError, isKeyOf } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { checkClusterStore, clusterCommandConfig, confirmLoss, flag, withCluster } from '@signaldb/operations';
@@ -37,10 +36,7 @@ export const deleteTenant = defineCommand({
       await deleteRules(plane, tenant);
       for (const { kind, id } of await plane.documents.list({ tenant }))
         await plane.documents.change({ tenant, kind, id });
-      await plane.dashboards.remove({ tenant }).catch((error: GrpcError) => {
-        // A control plane of version 0.3 stores no dashboards.
-        if (error.code !== Status.UNIMPLEMENTED) throw error;
-      });
+      await plane.dashboards.remove({ tenant });
       const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
       await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
       process.stdout.write(

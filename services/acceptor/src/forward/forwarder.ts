@@ -274,7 +274,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
     return succeeds(progress.committed(lsn, AbortSignal.timeout(waitMsMax)));
   }
 
-  /** The writer may not have all rows yet, and the WAL may move to another one. Writers of version 0.3 don't wait. */
+  /** The writer may not have all rows yet, and the WAL may move to another one. */
   async function keepAsking(): Promise<void> {
     const { signal } = stop;
     while (progress.reached('iceberg_committed') < askedLsn && !signal.aborted) {

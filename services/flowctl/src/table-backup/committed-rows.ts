@@ -16,7 +16,7 @@ export interface WaitOptions {
 interface Acceptor {
   beatMs: number;
   beats: number;
-  /** The last record on its disk. Acceptors of version 0.3 only report the last one that they have acknowledged. */
+  /** The last record on its disk. */
   lsn?: number | undefined;
 }
 
@@ -59,7 +59,7 @@ async function waitForCommits(
       waiting.set(serviceId, acceptor);
       if (acceptor.beatMs !== beatMs) acceptor.beats++;
       acceptor.beatMs = beatMs;
-      if (acceptor.beats >= beatsAwaited) acceptor.lsn ??= metrics.durable_lsn ?? metrics.acknowledged_lsn;
+      if (acceptor.beats >= beatsAwaited) acceptor.lsn ??= metrics.durable_lsn;
       if (metrics.committed_lsn! >= acceptor.lsn!) waiting.delete(serviceId);
     }
     const { logs: now } = await plane.currentState(emptyClusterState);

@@ -1,31 +1,12 @@
-// The files and batches of the tables of metrics, as row groups for the metric engine. They have all rows, because
+// The files of the tables of metrics, as row groups for the metric engine. They have all rows, because
 // the engine applies `MetricStore.policy` to the series in their indexes.
-import { type GroupChoice, type MetricStore, type PointGroup, pointGroupOf, type Times } from '@signaldb/metric-engine';
+import type { GroupChoice, MetricStore, PointGroup, Times } from '@signaldb/metric-engine';
 import { nsPerMs, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import pMap from 'p-map';
-import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
+import { type TableFile, unrestricted } from '../files/table-file.ts';
 import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { openPointFile } from './file-groups.ts';
-
-/** Only writers of version 0.3 list metrics as batches. */
-const isBatch = ({ source, generation }: TableFile): boolean => source.kind === 'batch' && !generation;
-
-/** Opens all listed batches. They stay in the cache, because rules read the same ones many times a second. */
-async function groupsOfBatches({ rowGroups }: ScanContext, { tables, open }: TenantTables) {
-  const keyOf = ({ source }: TableFile) => `${fileId(source)}\0points`;
-  const listed = [...tables.values()].flatMap(({ files }) => files.filter(isBatch));
-  const known = new Map(listed.map((file) => [file, rowGroups.cache.get<PointGroup>(keyOf(file))]));
-  const fetched = await open<PointGroup>({
-    isWanted: (file) => isBatch(file) && !known.get(file),
-    appliesPolicy: true,
-    ofBatch: (file, rows, table) => [rowGroups.cache.set(keyOf(file), pointGroupOf(table, rows), file.bytes)],
-    ofFile: async () => [],
-  });
-  return listed
-    .filter(({ rows }) => rows > 0)
-    .map((file) => ({ file, group: known.get(file) ?? fetched.get(file)![0]! }));
-}
 
 /** Opening a file takes one or two small requests. */
 const opensAtOnce = 128;
@@ -59,14 +40,9 @@ export function pointGroups(
   listed: TenantTables,
   signal: AbortSignal,
 ): { readonly groups: GroupsAt; parts(): GroupsAt[] } {
-  const tables = [...listed.tables.values()];
-  const hasBatches = tables.some(({ files }) => files.some(isBatch));
-  const stored = tables.flatMap((table) =>
-    table.files
-      .filter(({ source, generation }) => source.kind !== 'batch' && !generation)
-      .map((file) => ({ table, file: unrestricted(file) })),
+  const stored = [...listed.tables.values()].flatMap((table) =>
+    table.files.filter(({ generation }) => !generation).map((file) => ({ table, file: unrestricted(file) })),
   );
-  let batches: ReturnType<typeof groupsOfBatches> | undefined;
 
   async function groupsOf({ table, file }: StoredFile, choose?: GroupChoice): Promise<PointGroup[]> {
     signal.throwIfAborted();
@@ -75,28 +51,21 @@ export function pointGroups(
   }
 
   const among =
-    (files: readonly StoredFile[], withBatches: boolean): GroupsAt =>
+    (files: readonly StoredFile[]): GroupsAt =>
     async (within, choose) => {
       const times = rangeOf(within);
       const wanted = files.filter(({ file }) => overlaps(file.times, times));
-      if (wanted.length === 0 && !withBatches) return [];
-      // Writers keep a listed batch for a short time only, so the first selector fetches all of them.
-      if (withBatches) batches ??= groupsOfBatches(context, listed);
-      const [ofBatches, ofFiles] = await Promise.all([
-        withBatches ? batches! : [],
-        pMap(wanted, (one) => groupsOf(one, choose), { concurrency: opensAtOnce }),
-      ]);
-      const recent = ofBatches.filter(({ file }) => overlaps(file.times, times));
-      return [...ofFiles.flat(), ...recent.map(({ group }) => group)];
+      if (wanted.length === 0) return [];
+      return (await pMap(wanted, (one) => groupsOf(one, choose), { concurrency: opensAtOnce })).flat();
     };
 
   function parts(): GroupsAt[] {
     const left = stored.toSorted((a, b) => Number((b.file.times.max ?? 0n) - (a.file.times.max ?? 0n)));
     // The newest files have no series index yet. What the indexes list saves work on them, so they end their part.
-    const found = [among(left.splice(0, partFiles).reverse(), hasBatches)];
-    while (left.length > 0) found.push(among(left.splice(0, partFiles), false));
+    const found = [among(left.splice(0, partFiles).reverse())];
+    while (left.length > 0) found.push(among(left.splice(0, partFiles)));
     return found;
   }
 
-  return { groups: among(stored, hasBatches), parts };
+  return { groups: among(stored), parts };
 }

@@ -5,10 +5,7 @@ import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { waitsLong } from './generation-ends.ts';
 
-/**
- * Whether a table's rows may wait for `trickleMsOf`, or until they fill a hot file. Acceptors of version 0.3, which don't
- * number series, don't ask for a commit before they stop.
- */
+/** Whether a table's rows may wait for `trickleMsOf`, or until they fill a hot file. */
 export const mayTrickle = (context: WriterContext, table: TableWriter): boolean =>
   waitsLong(context, table) &&
   table.parts.every(

@@ -18,8 +18,8 @@ export interface LogPattern {
 const [trendSteps, sampledLines, roundsMax] = [40, 1000, 12];
 
 const patternsMax = 4000;
-/** With over half of its patterns in use, the server may leave out lines. One of 0.3 returns 300 whatever the limit is. */
-export const areAllPatterns = (count: number): boolean => count <= patternsMax / 2 && count !== 300;
+/** With over half of its patterns in use, the server may leave out lines. */
+export const areAllPatterns = (count: number): boolean => count <= patternsMax / 2;
 
 /** One search for earlier lines has this many patterns. */
 const searchedPatternsMax = 300;

@@ -62,7 +62,7 @@ export const logTickets = {
   log_fields: fields(sample),
   /** Answer: `logValueRows`, sorted. */
   log_field_values: fields({ ...sample, field: text }),
-  /** Answer: `logPatternRows`, the most frequent first. Without a limit, and from queriers of 0.3, there are up to 300. */
+  /** Answer: `logPatternRows`, the most frequent first. Without a limit, there are up to 300. */
   log_patterns: fields({ ...lines, q: z.string(), stepNs: nanoseconds, limit: limit.optional() }),
   /**
    * Answer: `logEntryRows`, without an end. The first batch has the newest `limit` lines since `start`, and may be empty.
