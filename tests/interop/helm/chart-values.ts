@@ -127,6 +127,11 @@ export const valueFiles: readonly ChartValues[] = [
   },
   { name: 'small', file: 'values-small.yaml', set: ['image.registry=registry.example.com'] },
   {
+    name: 'one pod for 200 nodes',
+    file: 'values-single.yaml',
+    set: ['store.url=s3://my-bucket/signaldb', 'store.existingSecret=store', 'collect.enabled=true'],
+  },
+  {
     name: 'production',
     file: 'values-production.yaml',
     set: ['image.registry=registry.example.com', 'store.url=s3://my-bucket/signaldb', 'store.existingSecret=store'],
