@@ -16,6 +16,7 @@ import { linkTo, linkWith, param, view } from '../../../client/view.ts';
 import { isTraceMetrics, withoutStrings } from '../../../model/queries.ts';
 import { causeQueries } from './cause-queries.ts';
 import { fieldScope, type Place } from './field-scope.ts';
+import { measureOfPanel } from './panel-measure.ts';
 
 export interface Link {
   readonly title: string;
@@ -79,11 +80,17 @@ function countedText({ language, text }: Request): string {
 export function alertLinks(panel: Panel, scope: Scope, selections: readonly Selection[]): Link[] {
   const range = { fromMs: view.nowMs - 3_600_000, toMs: view.nowMs };
   const requests = requestsOf({ ...panel, maxDataPoints: 12 }, { scope, selections, range, widthPixels: 0 });
+  const measure = measureOfPanel(panel, interpolate(panel.title, scope, 'text'));
   return requests
     .filter(({ language }) => language !== 'sql')
     .map((request) => ({
       title: requests.length > 1 ? `Alert on query ${request.query.refId}` : 'Alert on this',
-      href: linkTo('alerts/new', { language: request.language, q: countedText(request), ...rangeOf(view.range) }),
+      href: linkTo('alerts/new', {
+        language: request.language,
+        q: countedText(request),
+        ...(countedText(request) === request.text && measure),
+        ...rangeOf(view.range),
+      }),
     }));
 }
 

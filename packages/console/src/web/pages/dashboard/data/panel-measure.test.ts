@@ -1,0 +1,15 @@
+import { expect, it } from '@jest/globals';
+import { measureOfPanel } from './panel-measure.ts';
+
+const panel = { queries: [{}], transformations: [], fieldConfig: { defaults: { unit: 'percentunit' }, overrides: [] } };
+const having = (fieldConfig: object) => ({ fieldConfig: { ...panel.fieldConfig, ...fieldConfig } });
+
+it.each([
+  ['one query', {}, { title: 'Errors', unit: 'ratio' }],
+  ['an unknown unit', having({ defaults: { unit: 'constructor' } }), { title: 'Errors' }],
+  ['another unit for some series', having({ overrides: [{ properties: [{ id: 'unit' }] }] }), { title: 'Errors' }],
+  ['two queries', { queries: [{}, {}] }, {}],
+  ['a transformation', { transformations: [{}] }, {}],
+])('a panel with %s', (_, fields, measure) => {
+  expect(measureOfPanel({ ...panel, ...fields } as never, 'Errors')).toEqual(measure);
+});
