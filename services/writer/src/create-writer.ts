@@ -29,7 +29,7 @@ import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
 import { backlogFigures, watchBacklog } from './maintenance/scheduling/backlog.ts';
-import { maintainerMetadata, maintainerOf } from './maintenance/scheduling/maintainer.ts';
+import { maintainerMetadata, maintainerOf, type Turn, turnOf } from './maintenance/scheduling/maintainer.ts';
 import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
@@ -209,7 +209,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const tablesAtOnce = !inproc && memory.bytesMax >= secondJobBytesMin ? 2 : 1;
     const maintenance = opened.add(
       'maintenance',
-      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained, tablesAtOnce }),
+      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained, turnOf: ownTurn, tablesAtOnce }),
     );
     watchBacklog(metrics, maintenance.backlog);
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));
@@ -303,5 +303,9 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
   function isMaintained(tenant: string, table: string): boolean {
     const chosen = maintainerOf(membership?.services('writer') ?? [], tenant, table);
     return chosen === undefined || chosen.serviceId === membership?.serviceId;
+  }
+
+  function ownTurn(table: string): Turn | undefined {
+    return membership && turnOf(membership.services('writer'), membership.serviceId, table);
   }
 }

@@ -78,7 +78,10 @@ export class SeriesFloods {
       .sort(([, a], [, b]) => b.count - a.count)
       .slice(0, reportedMax);
     const metrics = [...this.#suspects].filter(([key, { source }]) => source && key !== namespaceKey(key));
-    this.#registry.setFloods(this.#tenant, new Map(metrics.map(([key]) => [key, Math.round(this.#usual.get(key) ?? 0)])));
+    this.#registry.setFloods(
+      this.#tenant,
+      new Map(metrics.map(([key]) => [key, Math.round(this.#usual.get(key) ?? 0)])),
+    );
   }
 
   #name(key: number, suspect: Suspect): void {

@@ -45,6 +45,8 @@ export interface CheckedFiles {
 export interface SideFileOptions {
   /** Files that get none for now. */
   readonly postponed: readonly DataFile[];
+  /** False for the files that are left to other writers. */
+  readonly isOwn: (file: DataFile) => boolean;
   /** Whether an operator has asked for the maintenance. It then builds all kinds. */
   readonly isManual: boolean;
   readonly wasImported: boolean;
@@ -58,7 +60,7 @@ const lastHoursMs = 6 * 3_600_000;
 function builtSinceMs(
   name: string,
   metadata: TableMetadata,
-  demand: Omit<SideFileOptions, 'postponed'>,
+  demand: Pick<SideFileOptions, 'isManual' | 'wasImported'>,
   nowMs: number,
 ): number {
   const { waitsFor } = kinds[name]!;
@@ -89,7 +91,7 @@ export async function addSideFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
   checked: CheckedFiles,
-  { postponed, ...demand }: SideFileOptions,
+  { postponed, isOwn, ...demand }: SideFileOptions,
 ): Promise<boolean> {
   const { reader } = context;
   const { metadata, signal } = table.state;
@@ -121,7 +123,7 @@ export async function addSideFiles(
     if (checked.manifests.has(manifest['manifest-path'])) continue;
     const entries = await reader.entries(manifest, metadata);
     const files = entries
-      .filter(({ status, file }) => status !== 'deleted' && needsThem(file))
+      .filter(({ status, file }) => status !== 'deleted' && needsThem(file) && isOwn(file))
       .map((entry) => ({ file: entry.file, stamp: fileStampOf(entry) }))
       .map(({ file, stamp }) => ({ file, stamp, id: file['file-path'] + (stamp ?? '') }));
     const unchecked = files.filter(({ file, id }) => !checked.files.has(id) && !postponedPaths.has(file['file-path']));

@@ -50,6 +50,8 @@ export class CompactionNotes {
   readonly hours = new HourStates();
   readonly merges = new WaitingMerges();
   readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), sinceMs: new Map() };
+  /** Set if writers divide the table. Says whether this one compacts an hour, or a merged day, of Unix time. */
+  isOwn: ((partition: number) => boolean) | undefined;
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
   isManual = false;
   /** Whether the table has just received many rows and then no more, as at the end of an import. */
@@ -91,9 +93,11 @@ export async function compactTable(
     return isCompacted;
   }
   notes.awaitsIdle = false;
-  const small = await findSmallFiles(context, table, notes.smallFiles);
-  const renamed = await findRenamedFiles(context, table, notes.smallFiles);
-  const withDeletes = await findFilesWithDeletes(context, table, notes.smallFiles);
+  const isOwn = ({ partition }: DataFile): boolean => notes.isOwn?.(Math.trunc(Number(partition[0])) || 0) ?? true;
+  const allSmall = await findSmallFiles(context, table, notes.smallFiles);
+  const small = allSmall.filter(isOwn);
+  const renamed = (await findRenamedFiles(context, table, notes.smallFiles)).filter(({ file }) => isOwn(file));
+  const withDeletes = (await findFilesWithDeletes(context, table, notes.smallFiles)).filter(({ file }) => isOwn(file));
   excluded.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
   const unsortable = new ExcludedFiles(context, table, notes.unsortable, 'files cannot be sorted by series');
   unsortable.keepOnly(small);
@@ -110,13 +114,13 @@ export async function compactTable(
   notes.wasImported ||= notes.hasBurstEnded;
   const { isManual, wasImported } = notes;
   const postponed = [...shortLivedFiles(sortable, policy.stateOf), ...trickled.tiny];
-  const sideFiles = { postponed, isManual, wasImported };
+  const sideFiles = { postponed, isOwn, isManual, wasImported };
   return (
     (await rewriteSome(context, table, withDeletes, excluded)) ||
     (await sortSome(context, table, sortable, policy, unsortable)) ||
     (streams.due !== undefined && (await sortStreams(context, table, streams.due, unsortable))) ||
     (await combineSome(context, table, { small: combinable, renamed }, excluded)) ||
-    (await mergeSome(context, table, small, notes)) ||
+    (await mergeSome(context, table, allSmall, notes)) ||
     (await addSideFiles(context, table, notes.checked, sideFiles))
   );
 }
@@ -341,12 +345,13 @@ async function mergeSome(
   const { config, now } = context;
   const unmergeable = new ExcludedFiles(context, table, notes.unmergeable, 'files of several hours cannot be merged');
   unmergeable.keepOnly(small);
-  const isIdle = notes.isManual || isIdleTable(context, table.state.metadata);
+  // Other writers may still be compacting the hours of an idle table.
+  const isIdle = notes.isManual || (!notes.isOwn && isIdleTable(context, table.state.metadata));
   // An import adds one hour after the other. Without the wait, its day would be rewritten for each of them.
   const waitMs = isIdle ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
   return unmergeable.untilCompacted(async (suspect) => {
     const possible = small.filter((file) => !unmergeable.has(file));
-    const merges = [...findMerges(context, table, possible)];
+    const merges = [...findMerges(context, table, possible)].filter(({ day }) => notes.isOwn?.(day) ?? true);
     notes.awaitsIdle ||= merges.length > 0 && !isIdle;
     const due = notes.merges.next(merges, now(), waitMs);
     if (!due) return false;

@@ -140,6 +140,38 @@ it('lists for deletion what a new root replaces, and notices a lost segment', as
   expect(await countMissingHours(context, table)).toBe(1);
 });
 
+it('applies the changes of writers that divide a table to the latest root', async () => {
+  const { context, table, notes, stored, deleted, put, addSegment } = await open();
+  const [kept, dropped] = [await addSegment(), await addSegment({ kind: 'logs-0' })];
+  const other = maintainedTable(context, 'default', 'logs', await context.catalog.loadTable('default', 'logs'));
+  const otherNotes = Object.assign(new IndexState(), { isShared: true });
+  await openIndex(context, other, otherNotes, false);
+  const first = await addSegment();
+  const second = { ...notes.rollUps[0]!, name: randomUUID() };
+  await put(stored.keyOf(second.name));
+  const root = stored.keyOf(notes.rootName!);
+  deleted.length = 0;
+  await commitRoot(context, other, otherNotes, { rollUps: [otherNotes.rollUps[0]!, second] });
+  await table.state.refresh();
+  for (const [own, ownNotes] of [
+    [table, notes],
+    [other, otherNotes],
+  ] as const) {
+    await openIndex(context, own, ownNotes, false);
+    expect(ownNotes.rollUps.map(({ name }) => stored.keyOf(name))).toEqual([kept, first, stored.keyOf(second.name)]);
+  }
+  expect(deleted).toEqual([root, dropped].map((key) => context.store.uri(key)));
+});
+
+it('waits only for the hours of its own turn', async () => {
+  const files = [1, 2, 3, 4, 5, 6].map((hours) => ({ ageMs: hours * hourMs + 1 }));
+  const { context, table, notes } = await open(wanted(true), files);
+  const reported: number[] = [];
+  const [onMissing, isOwn] = [(hours: number) => reported.push(hours), (hour: number) => hour % 3 === 0];
+  await updateRollUps({ context, table, notes, histories: new Map(), isManual: false, isOwn, onMissing });
+  expect(reported).toEqual([2]);
+});
+
 it('purges unused objects, also in a former directory, but no others', async () => {
   const { context, table, folder, put, has } = await open();
   const id = randomUUID();

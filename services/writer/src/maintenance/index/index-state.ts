@@ -1,11 +1,17 @@
 // Reads and replaces the root of a table's day index, which the ids and the roll-ups share.
 //
-// Two processes may do so at once, and the later commit wins. Its root may then name segments that the other one deletes.
-// Queries do without these, and a later update builds them again.
+// Writers that divide a table apply their changes to the latest root. If two processes still commit at once, the later
+// commit wins. Its root may then lack segments, or name deleted ones. Queries do without these, and they are built again.
 
 import { commitWithRetry, mayDeleteFiles, type TableMetadata, takesRows } from '@signaldb/iceberg';
 import { type HourRange, hourRangeOf, type RollUpSegment, sumByHours } from '@signaldb/side-files/day-index';
-import { fileIdsOf, type IndexRoot, rootNameOf, traceIndexProperty } from '@signaldb/side-files/trace-index';
+import {
+  fileIdsOf,
+  type IndexRoot,
+  rootNameOf,
+  type Segment,
+  traceIndexProperty,
+} from '@signaldb/side-files/trace-index';
 import pMap from 'p-map';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
@@ -25,10 +31,12 @@ export class IndexState {
   segments: Segments = new Map();
   /** The segments of roll-ups that are in the store. */
   rollUps: readonly RollUpSegment[] = [];
-  /** When they were read from the store, by `performance.now()`. */
-  readMs = 0;
+  /** When all were last read from the store, by `performance.now()`. */
+  readMs = Number.NEGATIVE_INFINITY;
   /** The ids of the data files that can't be indexed. */
   readonly unreadable = new Set<string>();
+  /** Whether other writers build roll-ups of the table too. */
+  isShared = false;
 }
 
 /** A table with fewer files gets no index, because a query reads their side files just as fast. */
@@ -56,15 +64,18 @@ export async function openIndex(
 ): Promise<StoredIndex> {
   const stored = new StoredIndex(context, metadata);
   const rootName = rootNameOf(metadata.properties);
-  if (readsAgain || rootName !== notes.rootName || performance.now() - notes.readMs >= checkMs) {
+  const isChecking = readsAgain || performance.now() - notes.readMs >= checkMs;
+  if (isChecking || rootName !== notes.rootName) {
     const root = rootName === undefined ? undefined : await stored.readRoot(rootName);
     const keys = root && (await stored.storedKeys());
     const isStored = ({ name }: { readonly name: string }) => keys!.has(stored.keyOf(name));
     const listed = root?.segments.filter(isStored) ?? [];
-    const files = await pMap(listed, (segment) => stored.filesOf(segment), { concurrency: readsAtOnce });
+    const known = new Map(Array.from(isChecking ? [] : notes.segments, ([{ name }, files]) => [name, files]));
+    const filesOf = (segment: Segment) => known.get(segment.name) ?? stored.filesOf(segment);
+    const files = await pMap(listed, filesOf, { concurrency: readsAtOnce });
     const segments = new Map(listed.flatMap((segment, i) => (files[i] ? [[segment, files[i]] as const] : [])));
     const rollUps = root?.rollUps?.filter(isStored) ?? [];
-    Object.assign(notes, { rootName, root, segments, rollUps, readMs: performance.now() });
+    Object.assign(notes, { rootName, root, segments, rollUps }, isChecking && { readMs: performance.now() });
   }
   const location = notes.root?.location ?? metadata.location;
   const known: SpanFiles = location === notes.location ? notes.manifests : new Map();
@@ -82,7 +93,10 @@ export async function commitRoot(
   changed: Partial<IndexRoot>,
 ): Promise<void> {
   const stored = new StoredIndex(context, table.state.metadata);
-  const { segments = [], manifests = {}, rollUps } = { ...notes.root, rollUps: notes.rollUps, ...changed };
+  const latest = await latestRoot(stored, table, notes);
+  const { segments = [], manifests = {} } = { ...latest.root, ...changed };
+  const own = changed.rollUps ?? notes.rollUps;
+  const rollUps = latest === notes ? own : rebased(notes.root?.rollUps ?? [], own, latest.root?.rollUps ?? []);
   const hours = () => Array.from(notes.manifests, ([id, files]) => [id, sumByHours(files.map(rangeOf))] as const);
   const { location } = notes;
   const root = {
@@ -94,9 +108,36 @@ export async function commitRoot(
   const rootName = segments.length + rollUps.length > 0 ? await stored.writeRoot(root) : undefined;
   await commitProperty(context, table, traceIndexProperty, rootName);
   const used = new Set(stored.keysOf(rootName, root));
-  const replaced = stored.keysOf(notes.rootName, notes.root).filter((key) => !used.has(key));
+  const replaced = stored.keysOf(latest.rootName, latest.root).filter((key) => !used.has(key));
   context.deletions.add(replaced.map((key) => context.store.uri(key)));
-  Object.assign(notes, { rootName, root, rollUps });
+  // After others' changes, the next update reads the root again.
+  if (latest === notes) Object.assign(notes, { rootName, root, rollUps });
+}
+
+/** The table's present root, if another writer has replaced that of the notes. Otherwise the notes. */
+async function latestRoot(
+  stored: StoredIndex,
+  table: MaintainedTable,
+  notes: IndexState,
+): Promise<Pick<IndexState, 'rootName' | 'root'>> {
+  if (!notes.isShared) return notes;
+  await table.catalogTurn.run(() => table.state.catchUp());
+  const rootName = rootNameOf(table.state.metadata.properties);
+  if (rootName === notes.rootName) return notes;
+  return { rootName, root: rootName === undefined ? undefined : await stored.readRoot(rootName) };
+}
+
+/** Applies the changes from `before` to `after` to a list that others have changed. */
+function rebased<T extends { readonly name: string }>(
+  before: readonly T[],
+  after: readonly T[],
+  latest: readonly T[],
+): T[] {
+  const [had, has] = [new Set(before.map(({ name }) => name)), new Set(after.map(({ name }) => name))];
+  return [
+    ...latest.filter(({ name }) => has.has(name) || !had.has(name)),
+    ...after.filter(({ name }) => !had.has(name)),
+  ];
 }
 
 /** Sets or removes a property of a table. */

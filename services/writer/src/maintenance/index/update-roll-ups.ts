@@ -33,6 +33,8 @@ export interface RollUpVisit {
   readonly isManual: boolean;
   /** See `Pace`. */
   readonly isCompacting?: boolean;
+  /** Set if writers divide the table. Says whether this one builds an hour, or merges a day, of Unix time. */
+  readonly isOwn?: ((partition: number) => boolean) | undefined;
   /** Gets the number of hours that ended over an hour ago and still wait for a roll-up, also after a failure. */
   readonly onMissing?: (hours: number) => void;
 }
@@ -40,12 +42,14 @@ export interface RollUpVisit {
 interface Day extends DayPlan {
   readonly kind: BuiltRollUp;
   readonly history: HourHistory;
+  /** Whether this writer merges its segments. */
+  readonly isOwn: boolean;
 }
 
 /** `true` gives a small table roll-ups too, and `false` removes those of any table. */
 const property = wantedProperty('rollUps');
 /** A table with so many rows gets roll-ups, however few its files are. */
-const tableRowsMin = 2_000_000;
+export const tableRowsMin = 2_000_000;
 /** A new root is committed when queries would have to read the manifests of this many files. */
 const relistedMin = 256;
 
@@ -63,7 +67,8 @@ const kindsOf = ({ name, state }: MaintainedTable): BuiltRollUp[] =>
   state.metadata.properties[property] === 'false' ? [] : rollUpKinds.filter(({ tables }) => tables.includes(name));
 
 /** The days of all kinds, newest first. */
-async function planTable({ context, table, notes, histories, isManual }: RollUpVisit): Promise<Day[]> {
+async function planTable(visit: RollUpVisit): Promise<Day[]> {
+  const { context, table, notes, histories, isManual, isOwn = () => true } = visit;
   await openIndex(context, table, notes, isManual);
   const [files, revision] = [[...notes.manifests.values()].flat(), columnRevisionOf(table.state.metadata)];
   const days = kindsOf(table).flatMap((kind) => {
@@ -73,8 +78,11 @@ async function planTable({ context, table, notes, histories, isManual }: RollUpV
     const own = planDays(kind, files, stored);
     history.keepOnly(own);
     const sinceMs = kind.wantedAs ? wantedSinceMs(table.state.metadata.properties, kind.wantedAs) : 0;
-    const isWanted = ({ hours }: WantedHours): boolean => (hours.at(-1)! + 1) * hourMs > sinceMs;
-    return own.map((day) => ({ ...day, missing: day.missing.filter(isWanted), kind, history }));
+    return own.map((plan) => {
+      const isWanted = ({ hours }: WantedHours): boolean =>
+        (hours.at(-1)! + 1) * hourMs > sinceMs && isOwn(hours.length > 1 ? plan.day : hours[0]!);
+      return { ...plan, missing: plan.missing.filter(isWanted), kind, history, isOwn: isOwn(plan.day) };
+    });
   });
   return days.sort((a, b) => b.day - a.day);
 }
@@ -113,7 +121,10 @@ export async function updateRollUps(
   await publish(visit, days);
   if (errors.length > 0) throw errors[0];
   const dueMsOf = (day: Day): number =>
-    Math.min(nextMerge(day, pace).atMs, ...day.missing.map((hours) => day.history.buildTimeMs(hours, pace)));
+    Math.min(
+      day.isOwn ? nextMerge(day, pace).atMs : Infinity,
+      ...day.missing.map((hours) => day.history.buildTimeMs(hours, pace)),
+    );
   const hasFailed = days.some(({ missing, history }) => missing.some((hours) => history.hasFailed(hours)));
   return { dueInMs: Math.min(...days.map(dueMsOf)) - pace.nowMs, hasFailed };
 }
@@ -146,7 +157,7 @@ async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: numb
       missing.splice(0, missing.length, ...missing.filter((one) => !tried.includes(one) && !isBuilt(one.hours[0]!)));
     }
   }
-  if (due.length === 0 && performance.now() < untilMs)
+  if (day.isOwn && due.length === 0 && performance.now() < untilMs)
     await mergeNext(day, pace, (inputs) => merge(visit, day, inputs));
 }
 

@@ -27,7 +27,7 @@ export async function maintainTable(
   visits.lookedMs = performance.now();
   visits.behind.clear();
   for (const [name, step] of Object.entries(steps)) {
-    if (step.isDue?.(visit) === false) continue;
+    if (!(visits.isMaintainer || step.isDivided) || step.isDue?.(visit) === false) continue;
     // A step that hangs or fails is behind too.
     if (!visits.behindSinceMs.has(name)) visits.behindSinceMs.set(name, performance.now());
     try {
@@ -41,7 +41,7 @@ export async function maintainTable(
       else errors.push(error);
     }
   }
-  await forgetRestored(context, table);
+  if (visits.isMaintainer) await forgetRestored(context, table);
   if (errors.length > 0) throw errors[0];
   // A commit during the visit makes another one due, because earlier steps haven't seen its files or properties.
   visits.done = isSettled ? seen : undefined;

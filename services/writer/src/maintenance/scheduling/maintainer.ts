@@ -1,8 +1,8 @@
 import { rendezvous } from '@signaldb/cluster';
 import type { ServiceEntry } from '@signaldb/protocol';
 
-/** What a writer registers to say that it follows `maintainerOf`. Earlier versions hash each table's name. */
-export const maintainerMetadata = { maintenance: 'round-robin' } as const;
+/** What a writer registers to say that it follows `maintainerOf`, and `turnOf`. Version 0.6 has only the first. */
+export const maintainerMetadata = { maintenance: 'round-robin', maintained_hours: 'round-robin' } as const;
 
 /** These have nearly all of a tenant's rows. All writers have to agree on the list and its order. */
 const largeTables = ['traces', 'logs', 'metrics_gauge', 'metrics_sum', 'metrics_histogram'];
@@ -23,4 +23,20 @@ export function maintainerOf(
   const left = new Set(writers);
   for (let i = 0; i < place % writers.length; i++) left.delete(rendezvous(tenant, [...left], idOf)!);
   return rendezvous(tenant, [...left], idOf);
+}
+
+/** Of the hours of a large table, a writer has each `count`th. Merged days go round in the same way. */
+export interface Turn {
+  readonly place: number;
+  readonly count: number;
+}
+
+/** A writer's turn, or undefined if the table's maintainer does everything. */
+export function turnOf(writers: readonly ServiceEntry[], serviceId: string, table: string): Turn | undefined {
+  const isAgreed = writers.every(({ metadata }) => metadata.maintained_hours === maintainerMetadata.maintained_hours);
+  const ids = writers.map((writer) => writer.serviceId).sort();
+  const [own, offset] = [ids.indexOf(serviceId), largeTables.indexOf(table)];
+  if (!isAgreed || ids.length < 2 || own < 0 || offset < 0) return undefined;
+  // The offset gives the tables' current hours to different writers.
+  return { place: (own + offset) % ids.length, count: ids.length };
 }

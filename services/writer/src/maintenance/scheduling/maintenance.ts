@@ -2,6 +2,7 @@
 // expires old snapshots, and deletes files that aren't needed any more.
 
 import { join } from 'node:path';
+import { currentSnapshot, FilesChangedError } from '@signaldb/iceberg';
 import { backoffMs, everyTick } from '@signaldb/runtime/async';
 import { Deletions } from '../../files/deletions.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
@@ -11,6 +12,7 @@ import type { WriterContext } from '../../writer-context.ts';
 import { allTables } from '../all-tables.ts';
 import { SavedDeletions } from '../cleanup/saved-deletions.ts';
 import { countExpiring } from '../cleanup/snapshots.ts';
+import { tableRowsMin } from '../index/update-roll-ups.ts';
 import { type FailedTries, restoreSetAside } from '../restore-set-aside.ts';
 import { TableSizes } from '../retention/table-sizes.ts';
 import type { TableBacklog } from './backlog.ts';
@@ -18,6 +20,7 @@ import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
 import { createLane, inLanes, type Lane } from './lanes.ts';
 import { isDue, maintainTable } from './maintain-table.ts';
+import type { Turn } from './maintainer.ts';
 import { StoreSpace } from './store-space.ts';
 import { Visits } from './visits.ts';
 
@@ -35,6 +38,8 @@ export interface MaintenanceOptions {
   readonly dataDir: string;
   /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
   readonly isOwn: (tenant: string, table: string) => boolean;
+  /** This writer's turn among those that divide the hours of a table once it is large. */
+  readonly turnOf?: (table: string) => Turn | undefined;
   /** Default: 1. */
   readonly tablesAtOnce?: number;
 }
@@ -66,6 +71,13 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
   const namesOfVisits = new WeakMap<Visits, Pick<TableBacklog, 'tenant' | 'name'>>();
+  /** A small table's work costs less than the further visits would. */
+  const turnOf = ({ name, state }: MaintainedTable): Turn | undefined =>
+    state.signal && Number(currentSnapshot(state.metadata)?.summary['total-records']) >= tableRowsMin
+      ? options.turnOf?.(name)
+      : undefined;
+  const mayDivide = (name: string): boolean => options.turnOf?.(name) !== undefined;
+  const takesPart = (table: MaintainedTable): boolean => isOwn(table.tenant, table.name) || turnOf(table) !== undefined;
 
   const failed: FailedTries = new Map();
   /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
@@ -108,7 +120,11 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       if (stopping.aborted) return;
       const isGone = () => table.drops.checkGone();
       const options = { isForced: isWhole, isGone, isStale: isAllTurn, hasBurstEnded: afterBurst.has(table) };
-      if (isOwn(table.tenant, table.name)) await visit(table, lane, options);
+      // Others may have made the table large since this writer's last commit.
+      if (isAllTurn && !takesPart(table) && mayDivide(table.name))
+        await table.catalogTurn.run(() => table.state.catchUp()).catch(() => {});
+      if (takesPart(table)) await visit(table, lane, options);
+      else visits.get(table.state.metadata['table-uuid'])?.assign(false, undefined);
     });
     if (stopping.aborted) return;
     // If other writers have created a dropped table again, it is one of the others.
@@ -126,8 +142,9 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
   }
 
   /** Whether this writer has no maintenance left to do for a table. */
-  function isSettled({ tenant, name, state }: MaintainedTable): boolean {
-    if (!state.isOpen || !isOwn(tenant, name)) return true;
+  function isSettled(table: MaintainedTable): boolean {
+    const { state } = table;
+    if (!state.isOpen || !takesPart(table)) return true;
     return visits.get(state.metadata['table-uuid'])?.done === state.base['metadata-location'];
   }
 
@@ -158,7 +175,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
         if (!leftOut.has(tenant)) visited.set(tenant, []);
         return leftOut.has(tenant);
       },
-      isLeftOut: (tenant, name) => names.has(`${tenant}/${name}`) || !isOwn(tenant, name),
+      isLeftOut: (tenant, name) => names.has(`${tenant}/${name}`) || !(isOwn(tenant, name) || mayDivide(name)),
       onFailure(err, tenant, table) {
         awake.add(tenant);
         logger.warn({ err, tenant, table }, 'a table cannot be maintained');
@@ -167,6 +184,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     try {
       await inLanes(others, room, async (table, lane) => {
         const { 'table-uuid': uuid } = table.state.metadata;
+        if (!takesPart(table)) return;
         known.add(uuid);
         visited.get(table.tenant)!.push(uuid);
         const wasSettled = isSettled(table);
@@ -198,10 +216,13 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
         dropped.add(uuid);
         return;
       }
+      known.assign(isOwn(table.tenant, table.name), turnOf(table));
+      if (!known.isMaintainer && !known.compaction.isOwn) return;
       await saved?.resume(table);
       const current = sizes.configFor(space.configOf(table.state.signal !== undefined));
       const canFree =
-        sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state, current, context.now()) > 0);
+        known.isMaintainer &&
+        (sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state, current, context.now()) > 0));
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
       if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
       await context.guard.room(stopping);
@@ -213,6 +234,9 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     } catch (error) {
       known.done = undefined;
       if (stopping.aborted || isPaused || (await isGone?.())) return;
+      // Retention or a merge of another writer has replaced the files.
+      if (known.compaction.isOwn && error instanceof FilesChangedError)
+        return void (await table.catalogTurn.run(() => table.state.catchUp()).catch(() => {}));
       metrics.failed('maintenance');
       const retryMs = isTransient(error) ? 0 : Math.round(backoffMs(known.failures++, failureBackoff));
       known.retryAtMs = performance.now() + retryMs;
@@ -257,7 +281,8 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     backlog: () =>
       [...visits].flatMap(([uuid, own]) => {
         const { tenant, name } = namesOfVisits.get(own)!;
-        if (isOwn(tenant, name) && !dropped.has(uuid)) return { tenant, name, visits: own };
+        if ((isOwn(tenant, name) || (own.compaction.isOwn && mayDivide(name))) && !dropped.has(uuid))
+          return { tenant, name, visits: own };
         own.behindSinceMs.clear();
         return [];
       }),

@@ -44,6 +44,8 @@ export interface Step {
   warningFor?(error: unknown): string | false;
   /** Whether the command applies it only after `deleteGraceMs`, and only if the plan has found something. */
   readonly isDeferred?: boolean;
+  /** Whether all writers apply it to a large table, each to its own hours. */
+  readonly isDivided?: boolean;
 }
 
 /** How many groups of files are compacted at a time. */
@@ -86,6 +88,7 @@ const compaction: Step = {
     while (groups < groupsMax && (await compactTable(context, table, visits.compaction))) groups++;
     return { hasMore: groups === groupsMax, isUnsettled: groups > 0 || visits.compaction.awaitsIdle };
   },
+  isDivided: true,
 };
 
 const traceIndex: Step = {
@@ -101,11 +104,11 @@ const soonMs = 2 * 3_600_000;
 const rollUps: Step = {
   plan: async ({ context, table }) => ({ count: await countMissingHours(context, table) }),
   async apply({ context, table, visits }) {
-    await deleteBundles(context, table);
+    if (visits.isMaintainer) await deleteBundles(context, table);
     const {
       index: notes,
       rollUps: histories,
-      compaction: { isManual },
+      compaction: { isManual, isOwn },
     } = visits;
     const isCompacting = visits.behind.has('compaction');
     const onMissing = (hours: number): void => {
@@ -118,11 +121,13 @@ const rollUps: Step = {
       histories,
       isManual,
       isCompacting,
+      isOwn,
       onMissing,
     });
     return { hasMore: dueInMs <= 0, isBehind: hasFailed, isUnsettled: dueInMs < soonMs };
   },
   warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
+  isDivided: true,
 };
 
 const warningOfDamage = (error: unknown): string | false =>

@@ -4,10 +4,11 @@ import { CompactionNotes } from '../compaction/compaction.ts';
 import { IndexState } from '../index/index-state.ts';
 import type { RollUpHistories } from '../index/update-roll-ups.ts';
 import type { StoredTimes } from '../retention/file-times.ts';
+import type { Turn } from './maintainer.ts';
 
 /** What is remembered about a table between two visits. */
 export class Visits {
-  readonly compaction = new CompactionNotes();
+  compaction = new CompactionNotes();
   readonly index = new IndexState();
   readonly rollUps: RollUpHistories = new Map();
   /** The table's metadata file at the start of the last visit that found nothing more to do. */
@@ -31,10 +32,26 @@ export class Visits {
   /** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
   failures = 0;
   retryAtMs = 0;
+  /** Whether this writer also applies the steps that aren't divided by hours. */
+  isMaintainer = true;
+  #turn: Turn | undefined;
 
   constructor(orphanIntervalMs: number) {
     // The searches of different tables are spread over time, also after a restart.
     this.searchAtMs = performance.now() + Math.random() * orphanIntervalMs;
+  }
+
+  /** Says which part of the work is this writer's from now on. */
+  assign(isMaintainer: boolean, turn: Turn | undefined): void {
+    const isSameTurn = turn?.place === this.#turn?.place && turn?.count === this.#turn?.count;
+    if (isSameTurn && isMaintainer === this.isMaintainer) return;
+    this.isMaintainer = isMaintainer;
+    this.#turn = turn;
+    this.done = undefined;
+    this.behindSinceMs.clear();
+    this.compaction = new CompactionNotes();
+    this.compaction.isOwn = turn && ((partition) => Math.abs(partition) % turn.count === turn.place);
+    this.index.isShared = turn !== undefined;
   }
 
   get isBehind(): boolean {
