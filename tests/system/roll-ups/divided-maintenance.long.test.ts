@@ -59,7 +59,7 @@ async function rolledUp(): Promise<number[]> {
 async function countsByHour(): Promise<number[]> {
   const range = `start=${start}&end=${start + hours * 3600}&step=3600`;
   const url = `http://127.0.0.1:${cluster.ports.routerHttp}/api/metrics/query_range?exemplars=0&q={} | count_over_time()&${range}`;
-  const { series } = await (await fetch(url)).json();
+  const { series } = JSON.parse(await (await fetch(url)).text());
   return series[0].samples.flatMap(({ value }: { value?: number }) => value || []);
 }
 

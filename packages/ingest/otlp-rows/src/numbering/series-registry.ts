@@ -189,7 +189,7 @@ export class SeriesRegistry {
   /** Whether a metric of a tenant has gained as many series as a flood may. */
   hasStoppedFlood(name: string): boolean {
     const tenant = this.#tenants.get(name);
-    return tenant?.floods?.keys().some((source) => this.#isStopped(tenant, source)) ?? false;
+    return [...(tenant?.floods ?? [])].some(([source]) => this.#isStopped(tenant!, source));
   }
 
   #isStopped({ floods, shares }: TenantSeries, source: number): boolean {
