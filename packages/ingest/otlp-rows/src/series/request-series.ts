@@ -63,14 +63,15 @@ const opened = (payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding)
 function labelsAt(open: Open, walk: SeriesWalk, positions: readonly number[]): SampledSeries[] {
   const wanted = new Set(positions);
   const sampled: SampledSeries[] = [];
-  open((wire) =>
-    walk(wire, (field) => {
+  open((wire) => {
+    const read: Parameters<SeriesWalk>[1] = (field) => {
       if (!wanted.has(field.start)) return;
       const labels = field.labels();
       const metric = field.promqlName?.() ?? labels.find(([name]) => name === '__name__')?.[1] ?? '';
       sampled.push({ labels, metric, namespace: field.namespace.name(wire) });
-    }),
-  );
+    };
+    walk(wire, read, wanted);
+  });
   return sampled;
 }
 

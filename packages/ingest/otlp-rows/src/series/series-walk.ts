@@ -39,7 +39,8 @@ class SeriesField {
   }
 }
 
-export type SeriesWalk = (wire: WireReader, visit: (field: SeriesField) => void) => void;
+/** With `wanted`, a walk may skip the fields at other positions. */
+export type SeriesWalk = (wire: WireReader, visit: (field: SeriesField) => void, wanted?: ReadonlySet<number>) => void;
 
 /** Which resource attributes are the labels of a log stream. */
 export interface StreamLabels {
@@ -99,6 +100,7 @@ export function eachTimeSeries(
   encoding: RemoteWriteEncoding,
   labels: Labels,
   visit: (at: number, series: { end: number; items: number; newestMs: number }) => void,
+  wanted?: ReadonlySet<number>,
 ): void {
   const symbols = encoding === 'remote-write-2' ? new Symbols() : undefined;
   for (wire.pos = 0; symbols && wire.pos < wire.size; ) {
@@ -109,6 +111,7 @@ export function eachTimeSeries(
   const histogramTag = symbols ? 0x1a : 0x22;
   const series = { end: 0, items: 0, newestMs: 0 };
   eachField(wire, [0, wire.size], symbols ? 0x2a : 0x0a, ([, end], at) => {
+    if (wanted && !wanted.has(at)) return;
     series.end = end;
     series.items = 0;
     series.newestMs = Number.NEGATIVE_INFINITY;
@@ -131,14 +134,14 @@ export function eachTimeSeries(
 
 const remoteWriteWalk =
   (encoding: RemoteWriteEncoding): SeriesWalk =>
-  (wire, visit) => {
+  (wire, visit, wanted) => {
     const [field, labels] = [new SeriesField(), new Labels()];
     field.labels = () =>
       Array.from({ length: labels.end >> 2 }, (_, i) => [
         labels.text(wire, 4 * i, shownBytesMax),
         labels.text(wire, 4 * i + 2, shownBytesMax),
       ]);
-    eachTimeSeries(wire, encoding, labels, (at, { end, newestMs }) => {
+    const read = (at: number, { end, newestMs }: { end: number; newestMs: number }): void => {
       field.start = at;
       field.end = end;
       field.first = field.second = 0;
@@ -150,7 +153,8 @@ const remoteWriteWalk =
       const name = labels.find(wire, '__name__');
       field.source = name < 0 ? namespace : sourceKey(namespace, wire, places[name + 2]!, places[name + 3]!);
       visit(field);
-    });
+    };
+    eachTimeSeries(wire, encoding, labels, read, wanted);
   };
 
 function sampleTimeMs(wire: WireReader, end: number, timeTag: number): number {
