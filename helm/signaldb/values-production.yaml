@@ -15,7 +15,8 @@ querier:
   replicas: 3
   persistence: { enabled: true, size: 100Gi }
   resources: { requests: { cpu: "2", memory: 6Gi }, limits: { memory: 8Gi } }
-  autoscaling: { enabled: true, minReplicas: 3, maxReplicas: 12 }
+  # A querier's main thread is full at one core.
+  autoscaling: { enabled: true, minReplicas: 3, maxReplicas: 12, cpuPercent: 45 }
 router:
   replicas: 3
   autoscaling: { enabled: true, minReplicas: 3, maxReplicas: 12 }

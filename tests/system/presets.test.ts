@@ -14,16 +14,15 @@ const read = (path: string) => readFileSync(join(import.meta.dirname, '..', '..'
 const lines = read('docs/operations/size.md').split('\n');
 const cellsOf = (row: string) =>
   lines
-    .find((line) => line.startsWith(`| ${row}`))!
-    .split('|')
-    .slice(2, -1);
+    .filter((line) => line.startsWith(`| ${row} |`) || line.startsWith(`| ${row},`))
+    .flatMap((line) => line.split('|').slice(2, -1));
 const defaultDiskOf = (name: string) =>
   new RegExp(`"${name}" "(\\d+Gi)"`).exec(read('helm/signaldb/templates/_volumes.tpl'))?.[1];
 /** In cores or GiB. */
 const amountOf = (quantity = '0') =>
   Number.parseFloat(quantity) / (quantity.endsWith('m') ? 1000 : quantity.endsWith('Mi') ? 1024 : 1);
 
-it.each([0, 1, 2, 3])('the chart’s presets agree with column %i of the table of sizes', (column) => {
+it.each([0, 1, 2, 3, 4])('the chart’s presets agree with column %i of the tables of sizes', (column) => {
   const files = ['values.yaml', ...(cellsOf('preset')[column]!.match(/values-\w+\.yaml/g) ?? [])];
   const values = files.map((file) => plainYaml(parseYaml(read(`helm/signaldb/${file}`))!) as Record<string, unknown>);
   const isSingle = values.findLast(({ mode }) => mode)!.mode === 'single';
