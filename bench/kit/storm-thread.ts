@@ -80,7 +80,8 @@ const senders: Record<StormKind, (storm: Storm) => Promise<void>> = {
       const reply = await query(url.href, closed);
       if (closed.aborted) return;
       work.push({ kind, atMs: Date.now(), isDone: !reply.error });
-      if (reply.error && reply.status !== 429 && reply.status !== 503) console.error(`a heavy panel (${kind}): ${reply.error}`);
+      if (reply.error && reply.status !== 429 && reply.status !== 503)
+        console.error(`a heavy panel (${kind}): ${reply.error}`);
       if (reply.error) await pause(Math.max(1000, retryAfterMs(reply)));
     });
   },
