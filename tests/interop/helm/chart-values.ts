@@ -127,9 +127,9 @@ export const valueFiles: readonly ChartValues[] = [
   },
   { name: 'small', file: 'values-small.yaml', set: ['image.registry=registry.example.com'] },
   {
-    name: 'one pod for 200 nodes',
+    name: 'single-preset',
     file: 'values-single.yaml',
-    set: ['store.url=s3://my-bucket/signaldb', 'store.existingSecret=store', 'collect.enabled=true'],
+    set: ['store.url=s3://my-bucket/signaldb', 'store.existingSecret=store'],
   },
   {
     name: 'production',
