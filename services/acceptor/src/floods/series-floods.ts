@@ -71,7 +71,7 @@ export class SeriesFloods {
     this.#listSuspects();
   }
 
-  /** Requests are read for the largest few without a name, unless they have long stopped. Named metrics are limited. */
+  /** Chooses the suspects whose labels have yet to be read, and tells the registry which metrics have exploded. */
   #listSuspects(): void {
     this.#unnamed = [...this.#suspects]
       .filter(([, { source, steadyTicks }]) => !source && steadyTicks < slowEndingTicks)

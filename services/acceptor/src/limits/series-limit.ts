@@ -26,7 +26,7 @@ export interface SeriesLimit {
 
 export interface SeriesLimitOptions {
   readonly seriesMax: number;
-  /** Whether no limit was set. The real size of series in the writer then limits them too, and floods stop early. */
+  /** Whether `acceptor.seriesMax` is unset. The writer's memory and `floodGrowthMax` then limit series too. */
   readonly followsMemory: boolean;
   readonly catalog: Pick<Catalog, 'listNamespaces'>;
   readonly rejections: Rejections;

@@ -65,7 +65,7 @@ export class SeriesRegistry {
   readonly nowMs: () => number;
   /** The tenants whose series take more than their share of the writer's memory, whatever their number is. */
   fullTenants: ReadonlySet<string> = new Set();
-  /** Floods are stopped only while this is set. */
+  /** Whether the main thread is nearly always busy. `floodGrowthMax` applies only then. */
   isStrained = false;
   readonly #shares: FairShares;
   readonly #exemptNames: readonly Buffer[];

@@ -50,7 +50,7 @@ export class CompactionNotes {
   readonly hours = new HourStates();
   readonly merges = new WaitingMerges();
   readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), sinceMs: new Map() };
-  /** Set if writers divide the table. Says whether this one compacts an hour, or a merged day, of Unix time. */
+  /** Whether this writer compacts a partition: an hour or a day, counted from 1970. Unset if it compacts all. */
   isOwn: ((partition: number) => boolean) | undefined;
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
   isManual = false;

@@ -31,7 +31,7 @@ export interface Turn {
   readonly count: number;
 }
 
-/** A writer's turn, or undefined if the table's maintainer does everything. */
+/** Which hours of a table a writer compacts and rolls up. Undefined if one writer does all of them. */
 export function turnOf(writers: readonly ServiceEntry[], serviceId: string, table: string): Turn | undefined {
   const isAgreed = writers.every(({ metadata }) => metadata.maintained_hours === maintainerMetadata.maintained_hours);
   const ids = writers.map((writer) => writer.serviceId).sort();

@@ -121,8 +121,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       const isGone = () => table.drops.checkGone();
       const options = { isForced: isWhole, isGone, isStale: isAllTurn, hasBurstEnded: afterBurst.has(table) };
       // Others may have made the table large since this writer's last commit.
-      if (isAllTurn && !takesPart(table) && mayDivide(table.name))
-        await table.catalogTurn.run(() => table.state.catchUp()).catch(() => {});
+      if (isAllTurn && !takesPart(table) && mayDivide(table.name)) await catchUp(table);
       if (takesPart(table)) await visit(table, lane, options);
       else visits.get(table.state.metadata['table-uuid'])?.assign(false, undefined);
     });
@@ -139,6 +138,15 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
     });
     if (!isWhole) tables.closeIdle(config.maintenanceIntervalMs, isSettled);
+  }
+
+  /** Reads the commits of other writers. After a failure, a later round tries again. */
+  async function catchUp({ tenant, name, state, catalogTurn }: MaintainedTable): Promise<void> {
+    try {
+      await catalogTurn.run(() => state.catchUp());
+    } catch (err) {
+      if (!stopping.aborted) logger.warn({ err, tenant, table: name }, 'a table cannot be reloaded for maintenance');
+    }
   }
 
   /** Whether this writer has no maintenance left to do for a table. */
@@ -235,8 +243,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       known.done = undefined;
       if (stopping.aborted || isPaused || (await isGone?.())) return;
       // Retention or a merge of another writer has replaced the files.
-      if (known.compaction.isOwn && error instanceof FilesChangedError)
-        return void (await table.catalogTurn.run(() => table.state.catchUp()).catch(() => {}));
+      if (known.compaction.isOwn && error instanceof FilesChangedError) return catchUp(table);
       metrics.failed('maintenance');
       const retryMs = isTransient(error) ? 0 : Math.round(backoffMs(known.failures++, failureBackoff));
       known.retryAtMs = performance.now() + retryMs;
