@@ -12,6 +12,13 @@ import { figure, geometricMean, hardware, printTable, quantile, sum } from './re
 
 const MiB = 2 ** 20;
 
+interface Minute {
+  readonly peakMiB: number;
+  readonly cpuSeconds: number;
+  /** For how long a step of maintenance has had work left. */
+  readonly behindSeconds: number;
+}
+
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
@@ -19,6 +26,8 @@ export async function main(args: string[]): Promise<void> {
       minutes: { type: 'string', default: '20' },
       // Runs the chart's default processes on an S3 server, instead of the single process on a directory.
       chart: { type: 'boolean', default: false },
+      // The path of MinIO's program, which then is the object store.
+      minio: { type: 'string' },
       // Default: 200, or 50 with --chart.
       nodes: { type: 'string' },
       // These two apply to the single process.
@@ -30,8 +39,8 @@ export async function main(args: string[]): Promise<void> {
   const [minutes, nodes] = [Number(values.minutes), Number(values.nodes ?? (values.chart ? 50 : 200))];
   if (!Number.isInteger(minutes) || minutes < 3 || !Number.isInteger(nodes) || nodes < 1 || nodes > 200)
     throw new Error('--minutes needs a whole number from 3 on, and --nodes one from 1 to 200');
-  // The hour ends after a fifth of the run, which leaves time for its compaction and its roll-ups.
-  const clockBackMs = (Date.now() + minutes * 12_000) % 3_600_000;
+  // In a short run, the hour ends after a fifth, which leaves time for its compaction and its roll-ups.
+  const clockBackMs = minutes > 75 ? 0 : (Date.now() + minutes * 12_000) % 3_600_000;
   setClockBack(clockBackMs);
   const nodeFlags = [clockBackFlag(clockBackMs), ...values['node-flag']];
   await using installation = await install({ ...values, nodeFlags });
@@ -44,10 +53,18 @@ async function measure(installation: Installation, load: Load): Promise<void> {
   const { cpuSeconds } = installation;
   const cpuBefore = cpuSeconds();
   using memory = watchPss(() => installation.pids);
+  const minutes: Minute[] = [];
   using _progress = setInterval(async () => {
-    const parts = [...(await scrape(installation))('memory_used_bytes')].filter(([, bytes]) => bytes > 10 * MiB);
+    const metric = await scrape(installation);
+    const parts = [...metric('memory_used_bytes')].filter(([, bytes]) => bytes > 10 * MiB);
     const used = parts.map(([part, bytes]) => `${part} ${Math.round(bytes / MiB)}`).join(', ');
-    console.error(`${figure(cpuSeconds())} CPU s; peak ${figure(memory.peakBytes() / MiB)} MiB; now ${used}`);
+    const minute = {
+      peakMiB: memory.peakSinceLastBytes() / MiB,
+      cpuSeconds: cpuSeconds() - cpuBefore - sum(minutes.map((each) => each.cpuSeconds)),
+      behindSeconds: Math.max(0, ...metric('writer_maintenance_behind_seconds').values()),
+    };
+    minutes.push(minute);
+    console.error(`${Object.entries(minute).map(([name, value]) => `${name} ${figure(value)}`)}; now ${used}`);
   }, 60_000);
   using _rules = setInterval(() => void printRuleErrors(installation).catch(console.error), 20_000);
   const asked: Asked[] = [];
@@ -78,6 +95,7 @@ async function measure(installation: Installation, load: Load): Promise<void> {
     ['shed scans', String(asked.filter(({ kind, isShed }) => kind === 'scan' && isShed).length)],
     ...[...metric('memory_actions_total')].map(([action, count]) => [`memory: ${action}`, String(count)]),
   ]);
+  printHours(minutes);
   printWrites(writes, load);
   printQueries(asked);
   if (sum(Object.values(failures)) > 0 || total('rule_evaluations_total') === 0) process.exitCode = 1;
@@ -86,6 +104,28 @@ async function measure(installation: Installation, load: Load): Promise<void> {
     console.log(`${signal}: ${text}`);
     if (!holds) process.exitCode = 1;
   }
+}
+
+function printHours(minutes: readonly Minute[]): void {
+  const hours = [...Map.groupBy(minutes, (_, index) => Math.floor(index / 60))];
+  printTable([
+    ['hour', 'minutes', "a minute's peak PSS, MiB: median", 'worst', 'cores', 'maintenance behind, s: worst', 'last'],
+    ...hours.map(([hour, own]) => [
+      String(hour + 1),
+      String(own.length),
+      ...[0.5, 1].map((q) =>
+        figure(
+          quantile(
+            own.map(({ peakMiB }) => peakMiB),
+            q,
+          ),
+        ),
+      ),
+      (sum(own.map(({ cpuSeconds }) => cpuSeconds)) / 60 / own.length).toFixed(2),
+      figure(Math.max(...own.map(({ behindSeconds }) => behindSeconds))),
+      figure(own.at(-1)!.behindSeconds),
+    ]),
+  ]);
 }
 
 function printWrites(writes: readonly Write[], { start }: Load): void {

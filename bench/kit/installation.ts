@@ -21,6 +21,8 @@ interface InstallOptions {
   readonly chart: boolean;
   /** This and `checkout` apply to the single process. */
   readonly memory: string;
+  /** The path of MinIO's program, which then is the object store. */
+  readonly minio?: string | undefined;
   readonly checkout?: string | undefined;
   readonly nodeFlags: readonly string[];
   /** A rule file beside the chart's, and the URL that gets all alerts. */
@@ -46,7 +48,7 @@ const limitsMiB = { acceptor: 1536, writer: 2048, querier: 4096, router: 768, ru
 const chartLayout = { store: 's3', acceptors: 2, writers: 2, queriers: 2, routers: 2, runners: 1 } as const;
 
 export async function install(options: InstallOptions): Promise<Installation> {
-  const { chart, memory, checkout, nodeFlags } = options;
+  const { chart, minio, memory, checkout, nodeFlags } = options;
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-bench-'));
   process.once('exit', () => rmSync(dir, { recursive: true, force: true, maxRetries: 5 }));
   const rules = writeRules(dir, options);
@@ -56,6 +58,7 @@ export async function install(options: InstallOptions): Promise<Installation> {
     dir: join(dir, 'data'),
     nodeFlags,
     ...(chart ? chartLayout : { processes: 'one', program: await singleProgram(single) }),
+    ...(minio && { store: 'minio', minio: userPath(minio) }),
     onLine(name, line) {
       const warning = /"level":"(?:warn|error|fatal)".*"msg":"([^"]*)/.exec(line)?.[1];
       if (!warning || warnings.has(warning)) return;
@@ -67,7 +70,9 @@ export async function install(options: InstallOptions): Promise<Installation> {
       ...((name === 'runner' || !chart) && rules),
     }),
   });
-  const services = [...cluster.processes].filter(([name]) => name !== 's3').map(([, service]) => service);
+  const services = [...cluster.processes]
+    .filter(([name]) => name !== 's3' && name !== 'minio')
+    .map(([, service]) => service);
   const pids = services.map(({ pid }) => pid!);
   return {
     pids,
