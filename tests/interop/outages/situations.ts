@@ -12,6 +12,11 @@ export interface Situation {
   readonly cutsOff?: boolean;
   readonly addsLease?: boolean;
   readonly raisesAlarm?: boolean;
+  /**
+   * Whether it starts all processes anew. Lanes take turns in that: side by side on two cores, a start takes longer than
+   * a page may, and that time would count for a page that is due at a crash.
+   */
+  readonly restartsAll?: boolean;
   run(): Promise<void>;
 }
 
@@ -84,7 +89,7 @@ export function situationsOf(cluster: Cluster, ingress: Ingress, isShort: boolea
   const store = cluster.process('minio');
   const all = [...cluster.processes.values()].filter((one) => one !== store);
   const lasting = (seconds: number) => (isShort ? 35 : seconds);
-  const downtime = { name: 'downtime', cutsOff: true, run: () => down(all, lasting(102)) };
+  const downtime = { name: 'downtime', cutsOff: true, restartsAll: !isShort, run: () => down(all, lasting(102)) };
   const noStore = { name: 'the store is down', run: () => down([store], lasting(130)) };
   const noRouter = {
     name: 'the router is down',
@@ -104,6 +109,7 @@ export function situationsOf(cluster: Cluster, ingress: Ingress, isShort: boolea
     {
       name: 'a crash loop',
       cutsOff: true,
+      restartsAll: true,
       async run() {
         for (let i = 0; i < 4; i++) await down(all, 10).then(() => sleep(12_000));
       },

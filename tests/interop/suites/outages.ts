@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { Semaphore } from '@signaldb/runtime/async';
 import { startCluster } from '../../system/cluster.ts';
 import { ruleClient, startReceiver } from '../../system/rule-client.ts';
 import { firstAnswer, until } from '../../system/until.ts';
@@ -32,6 +33,8 @@ interface Lane {
   /** Resolves when all lanes have started, so that no start delays a page. */
   started(): Promise<unknown>;
 }
+
+const restarts = new Semaphore();
 
 /** Asks every second how far the samples can be read. */
 function startReading(client: ReturnType<typeof ruleClient>) {
@@ -105,8 +108,11 @@ async function violationsOf(
       if (!new RegExp(process.env.SITUATIONS ?? '').test(situation.name)) continue;
       if (taken.has(situation.name)) continue;
       taken.add(situation.name);
-      periods.push({ ...situation, fromMs: Date.now() });
-      await situation.run();
+      const begin = () => {
+        periods.push({ ...situation, fromMs: Date.now() });
+        return situation.run();
+      };
+      await (situation.restartsAll ? restarts.run(begin) : begin());
       endMs = Date.now();
       const isMissing = ([page, atMs]: [string, number]) => atMs <= endMs && !pagesOf(receiver, undefined).has(page);
       for (let i = 0; i < 45 && (i < 15 || [...pagesOf(receiver, 'prometheus')].some(isMissing)); i++)
