@@ -170,3 +170,15 @@ it.each([false, true])('deletes what nobody has read for four days (after a rest
   if (isRestarted) await restart();
   expect([await filesAfter(3.9), await filesAfter(4.1)]).toEqual([1, 0]);
 });
+
+it('keeps its index within its part of the memory, and reports it', async () => {
+  const { dir, faulty, files } = await setUp();
+  const options = { store: faulty, dir, bytesMax: 1 << 30, isDiskLow: async () => false, onDiskError() {} };
+  const reader = new RangeReader({ ...options, indexBytesMax: 10 * 2560 });
+  readers.push(reader);
+  for (let i = 0; i < 30; i++) await reader.store.get('a', { version: `${i}` });
+  await reader.settled();
+  expect([reader.indexBytes, files().length]).toEqual([10 * 2560, 10]);
+  reader.forget(() => true);
+  expect(reader.indexBytes).toBe(0);
+});

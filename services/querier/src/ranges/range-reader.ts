@@ -15,6 +15,8 @@ export interface RangeReaderOptions {
   /** The directory of the cache, which outlives a restart. */
   readonly dir: string;
   readonly bytesMax: number;
+  /** The memory of the cache's index, which limits the number of objects. Default: 80 MiB. */
+  readonly indexBytesMax?: number;
   /** If it resolves with true, the cache gives space back. A write-ahead log may need the same disk. */
   readonly isDiskLow: () => Promise<boolean>;
   /** Reads go on without the cache. */
@@ -30,9 +32,9 @@ interface Entry {
   opened?: { readonly id: string; readonly object: CachedObject };
 }
 
-/** Together, these bound the memory of the cache's index to about 80 MiB. */
-const objectsMax = 32_768;
-const rangesMax = 200_000;
+/** The memory of an object in the index, with the number of ranges that objects may have on average. */
+const objectBytes = 2560;
+const rangesPerObject = 6;
 /** Nothing reports replaced segments of indexes, or what has expired while the querier was stopped. */
 const idleMsMax = cacheIdleDaysMax * 86_400_000;
 /** Beyond this, reads wait for the disk. */
@@ -49,6 +51,8 @@ export class RangeReader {
   readonly #options: RangeReaderOptions;
   readonly #reads: HedgedReads;
   readonly #entries: Cache<Entry>;
+  /** What a range counts for at least, which limits their number. */
+  readonly #rangeBytesMin: number;
   readonly #diskWork = new Set<Promise<unknown>>();
   #unwrittenBytes = 0;
   #uncheckedBytes = 0;
@@ -56,7 +60,9 @@ export class RangeReader {
   #fetchedBytes = 0;
 
   constructor(options: RangeReaderOptions) {
-    const { store, bytesMax } = options;
+    const { store, bytesMax, indexBytesMax = 80 << 20 } = options;
+    const objectsMax = Math.floor(indexBytesMax / objectBytes);
+    this.#rangeBytesMin = Math.floor(bytesMax / objectsMax / rangesPerObject);
     this.#options = options;
     this.#reads = new HedgedReads(store);
     const onRemoved = ({ file }: Entry): void => void this.#inBackground(file.delete());
@@ -69,6 +75,11 @@ export class RangeReader {
   get counts(): Readonly<Record<'cachedBytes' | 'readBytes' | 'fetchedBytes' | 'repeats', number>> {
     const { repeats } = this.#reads;
     return { cachedBytes: this.#entries.bytes, readBytes: this.#readBytes, fetchedBytes: this.#fetchedBytes, repeats };
+  }
+
+  /** The memory of the index. */
+  get indexBytes(): number {
+    return objectBytes * this.#entries.size;
   }
 
   /** Deletes the ranges of objects that have left their tables. An id begins with the object's URI. */
@@ -123,7 +134,7 @@ export class RangeReader {
       fetch: (extent) => this.#fetch(key, extent),
       onReplaced: () => void this.#drop(name, entry),
       keep: async (bytes, write) => {
-        entry.charge(Math.max(headerBytes + bytes, Math.floor(this.#options.bytesMax / rangesMax)));
+        entry.charge(Math.max(headerBytes + bytes, this.#rangeBytesMin));
         await this.#leaveSpace(bytes);
         if (this.#entries.peek(name) !== entry) return;
         this.#unwrittenBytes += bytes;

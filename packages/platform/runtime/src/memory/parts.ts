@@ -49,6 +49,7 @@ const seriesRules = {
   'writer.head': { share: 0.05, bytesMax: 4096 * MiB, unaskedBytesMax: 256 * MiB },
   'writer.manifests': { share: 1 / 128, bytesMax: 32 * MiB },
   'querier.manifests': { share: 1 / 32, bytesMax: 128 * MiB },
+  'querier.range-index': { share: 1 / 24, bytesMax: 80 * MiB },
 } satisfies Record<string, Omit<PartRule, 'weight'> & { readonly share: number }>;
 
 /** Without a querier in the process, the shares are this many times as large. */
