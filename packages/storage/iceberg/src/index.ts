@@ -46,6 +46,7 @@ export { expireSnapshots, expiringSnapshots, type SnapshotLimits } from './commi
 export { addToMain, type CommitTarget } from './commit/new-snapshot.ts';
 export { removeFiles } from './commit/remove-files.ts';
 export { FilesChangedError, overwriteFiles, type ReplaceFilesOptions, replaceFiles } from './commit/replace-files.ts';
+export { UnfilledColumns } from './commit/retire-columns.ts';
 export { totalBytes, totalRows } from './commit/snapshot-summary.ts';
 export { createSnapshotWriter } from './commit/snapshot-writer.ts';
 export { type Long, parseJson, stringifyJson } from './json.ts';
@@ -100,6 +101,7 @@ export {
 export type { PartitionField, PartitionSpec } from './metadata/partition-spec.ts';
 export { checkSingleSource } from './metadata/partition-spec.ts';
 export { checkReferences, checkRequirements, type TableRequirement } from './metadata/requirements.ts';
+export { retiredColumns } from './metadata/retired-columns.ts';
 export type { Snapshot } from './metadata/snapshot.ts';
 export {
   ancestors,

@@ -64,9 +64,13 @@ function project(
     const value = present.has(column.name) ? undefined : constantOf(column, projection);
     return value === undefined ? [] : [[pathOf(column.name), value] as const];
   });
-  const isAltered = stored.some(({ element }) => {
+  // A retired column has no values, and leaves the table without a revision.
+  const isRetired = ({ id }: FileField): boolean =>
+    projection?.revision === '' && !columns.some(({ fieldId }) => fieldId === id);
+  const isAltered = stored.some((field) => {
+    const { element } = field;
     const name = names.get(element) ?? element.name;
-    return name !== element.name && fileNameOf(name) !== element.name;
+    return name !== element.name && fileNameOf(name) !== element.name && !isRetired(field);
   });
   return { schema: renamed, constants: new Map(constants), isAltered };
 }

@@ -5,6 +5,7 @@ import {
   formerNames,
   type IcebergSchema,
   type NestedField,
+  retiredColumns,
   type SqlTypes,
   sqlTypesOf,
   type TableMetadata,
@@ -62,6 +63,12 @@ function findColumns(metadata: TableMetadata, signal: SignalTable | undefined): 
 /** The columns that were dropped from a table. */
 export const formerColumns = (metadata: TableMetadata): TableColumn[] =>
   columnsOfSchema({ type: 'struct', 'schema-id': 0, fields: droppedColumns(metadata) }, undefined, {});
+
+/** A column without values for a name that the table has retired, regardless of case. */
+export function retiredColumn(metadata: TableMetadata | undefined, name: string): TableColumn | undefined {
+  const found = metadata && [...retiredColumns(metadata)].findLast(([own]) => own.toLowerCase() === name.toLowerCase());
+  return found && { name: found[0], type: duckTypeOfIceberg(found[1]), fieldId: undefined };
+}
 
 const knownBases = new Map<SignalTable, readonly TableColumn[]>();
 

@@ -1,7 +1,7 @@
 import type { Policy } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
-import type { TableColumn } from '../columns/table-columns.ts';
+import { retiredColumn, type TableColumn } from '../columns/table-columns.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { filesByTime } from '../tables/lazy-files.ts';
@@ -118,7 +118,7 @@ export class TableViews {
     return { ...view, ...(announced && asAnnounced(view, announced)) };
   }
 
-  /** A table's columns, and one for each attribute that the statement names and only the newest files' overflow has. */
+  /** A table's columns, and one for each named attribute that was retired or is only in the newest files' overflow. */
   async columnsOf(table: TableSnapshot, request: RowsRequest): Promise<readonly TableColumn[]> {
     const { open, used, signal } = request;
     // Only files that are newer than the schema have to be examined.
@@ -131,7 +131,8 @@ export class TableViews {
     const announced = announcedIn(request, table.name)?.columns;
     const added = attributes.flatMap(({ name }) => {
       const type = announced?.find((column) => column.name === name && column.fieldId === undefined)?.type;
-      return type ? { name, type, fieldId: undefined } : (overflowOnlyColumn(name, overflow) ?? []);
+      if (type) return { name, type, fieldId: undefined };
+      return overflowOnlyColumn(name, overflow) ?? retiredColumn(table.metadata, name) ?? [];
     });
     return [...columns, ...added];
   }

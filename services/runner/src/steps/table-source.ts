@@ -1,5 +1,5 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb/syntax';
-import { currentSchema, loadTable, type TableMetadata } from '@signaldb/iceberg';
+import { currentSchema, loadTable, retiredColumns, type TableMetadata } from '@signaldb/iceberg';
 import {
   arrowBatchType,
   duration,
@@ -103,12 +103,22 @@ class TableSource implements Source {
     if (!metadata && !signalTableOf(table))
       throw new Error(`there is no table "${table}". Create it, or correct the name and its case`);
     // While uncommitted rows are unavailable, the committed ones can be read all the same.
-    if (signalTableOf(table))
-      this.#shown = await this.#queries.columns(quoteIdentifier(table)).catch(() => this.#shown);
+    if (signalTableOf(table)) this.#shown = await this.#shownColumns(metadata).catch(() => this.#shown);
     const part = metadata && { table, tableUuid: metadata['table-uuid'], snapshots: [] };
     const { schema } = await this.#queries.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, part });
     this.#firstColumn = schema.fields[0]!.name;
     return schema;
+  }
+
+  /** SQL shows a retired column only to a query that names it, and later steps see only this one's result. */
+  async #shownColumns(metadata: TableMetadata | undefined): Promise<ReadonlyMap<string, string>> {
+    const table = quoteIdentifier(this.#table);
+    const steps = JSON.stringify(this.#context.pipeline).toLowerCase();
+    const named = [...(metadata ? retiredColumns(metadata).keys() : [])].filter((name) =>
+      steps.includes(JSON.stringify(name).slice(1, -1).toLowerCase()),
+    );
+    const retired = named.length > 0 ? `SELECT ${named.map(quoteIdentifier).join(', ')} FROM ${table}` : undefined;
+    return new Map([...(await this.#queries.columns(table)), ...(retired ? await this.#queries.columns(retired) : [])]);
   }
 
   /** An attribute that only uncommitted rows have is null in the committed ones. */

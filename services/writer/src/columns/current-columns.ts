@@ -5,6 +5,7 @@ import {
   fieldIdNamed,
   fieldIdOf,
   formerNames,
+  retiredColumns,
   SchemaError,
   type TableMetadata,
   walkFields,
@@ -14,13 +15,18 @@ import { isVersionColumn } from '@signaldb/tables';
 import type { Schema } from 'apache-arrow';
 import { type CurrentField, currentField, highestIdIn } from './current-fields.ts';
 
-/** A file with the current columns of its table. Columns without field ids are matched by name. */
+/**
+ * A file with the current columns of its table. Columns without field ids are matched by name. Throws SchemaError if
+ * such a column was retired meanwhile.
+ */
 export function withCurrentColumns(part: ConcatPart, metadata: TableMetadata): ConcatPart {
   const byId = new Map([...walkFields(currentSchema(metadata))].map(({ id, path }) => [id, path.at(-1)]));
   const renamed = renamedColumns(metadata);
   return selectColumns(part, ({ name, field_id: id }, isColumn) => {
     if (isColumn && isVersionColumn(name)) return name;
     if (id !== undefined && id >= 0) return byId.get(id);
+    if (isColumn && retiredColumns(metadata).has(name))
+      throw new SchemaError('INCOMPATIBLE_CHANGE', `the column "${name}" was retired meanwhile`);
     return (isColumn && renamed.get(name)) || name;
   });
 }

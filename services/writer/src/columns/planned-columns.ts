@@ -8,7 +8,7 @@ import {
 } from '@signaldb/iceberg';
 import { conformBatch, planColumns } from '@signaldb/otlp-rows';
 import { withoutVersion } from '@signaldb/tables';
-import { type RecordBatch, Schema } from 'apache-arrow';
+import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import { type CurrentColumn, currentColumns } from './current-columns.ts';
 
 /** The columns that a table will have when all existing cuts are committed. Batches are converted to them. */
@@ -21,13 +21,18 @@ export interface PlannedColumns {
   refit(batch: RecordBatch): RecordBatch;
   /** The plan after the table has changed. Columns that the table doesn't have yet stay planned. */
   onto(metadata: TableMetadata): PlannedColumns;
+  /** The attributes that have got no column since the last call, in lower case. */
+  takeFolded?(): string[];
 }
+
+const foldedNamesMax = 1000;
 
 /** A signal's table gets columns for attributes up to a limit. Other attributes go to the overflow columns. */
 export function planSignalColumns(metadata: TableMetadata, attributeColumnsMax: number): PlannedColumns {
   const arrowSchema = (of: TableMetadata) => icebergToArrowSchema(currentSchema(of), { fieldIds: false });
-  const planned = (start: Schema): PlannedColumns => {
-    let schema = start;
+  const folded = new Set<string>();
+  const planned = (table: Schema, pending: Schema): PlannedColumns => {
+    let { schema } = planColumns(table, pending, { attributeColumnsMax });
     /**
      * Schemas whose columns are all planned. Batches often share their schema, and rows that a query has read are
      * converted twice.
@@ -38,15 +43,25 @@ export function planSignalColumns(metadata: TableMetadata, attributeColumnsMax: 
         if (fitting.has(batch.schema)) return batch;
         const plan = planColumns(schema, batch.schema, { attributeColumnsMax });
         schema = plan.schema;
+        for (const name of plan.folded) if (folded.size < foldedNamesMax) folded.add(name.toLowerCase());
         if (plan.folded.length > 0) return fold(batch, plan.folded, schema);
         fitting.add(batch.schema);
         return batch;
       },
       refit: (batch) => batch,
-      onto: (changed) => planned(planColumns(arrowSchema(changed), schema, { attributeColumnsMax }).schema),
+      onto(changed) {
+        // An attribute's column that the table has lost doesn't return until rows need it.
+        const isPending = ({ name }: Field, i: number): boolean => i >= table.fields.length || !name.includes('.');
+        return planned(arrowSchema(changed), new Schema(schema.fields.filter(isPending)));
+      },
+      takeFolded() {
+        const names = [...folded];
+        folded.clear();
+        return names;
+      },
     };
   };
-  return planned(arrowSchema(metadata));
+  return planned(arrowSchema(metadata), new Schema());
 }
 
 /** Returns only the columns that the batch has, and the overflow columns. All others are null. */

@@ -3,8 +3,10 @@ import { createManifestReader, type ManifestReader } from '../manifests/manifest
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { NewDataFile } from '../metadata/data-file.ts';
 import { checkMarks, type Mark, type Marks, markOf, markProperties, sameMark } from '../metadata/marks.ts';
+import { retiredColumnsProperty } from '../metadata/retired-columns.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
-import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { currentSchema, currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { walkFields } from '../schema/schema.ts';
 import { SchemaError } from '../schema/schema-error.ts';
 import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
@@ -48,7 +50,7 @@ export interface AppendFilesResult extends LoadTableResult {
  * require the current snapshot, and that protects the marks too.
  *
  * Throws MarkMovedError if a mark isn't the expected one (nothing was committed), SchemaError if the table no longer has the
- * partition spec of a file, CatalogError if the catalog refuses,
+ * partition spec of a file or has retired one of its columns, CatalogError if the catalog refuses,
  * and CommitStateUnknownException if it couldn't be determined whether the commit took effect. In that case, read the
  * marks later.
  */
@@ -96,10 +98,14 @@ class Append {
       'spec-id': file['spec-id'] ?? base['default-spec-id'],
     }));
     checkSpecs(base, this.files);
+    checkRetired(base, this.files);
     const moveMarks: CommitRequest['updates'] =
       Object.keys(marks).length > 0 ? [{ action: 'set-properties', updates: markProperties(marks) }] : [];
     const others = (await this.options.updates?.(base)) ?? [];
-    const requirements = snapshotRequirements(base, this.files);
+    const requirements: CommitRequest['requirements'] = [
+      ...snapshotRequirements(base, this.files),
+      { type: 'assert-current-schema-id', 'current-schema-id': base['current-schema-id'] },
+    ];
     const written: string[] = [];
     const snapshot = await this.writeSnapshot(base, written).catch(async (error) => {
       await this.writer.discard(written);
@@ -157,4 +163,14 @@ function checkSpecs(base: TableMetadata, files: readonly NewDataFile[]): void {
   const unknown = files.find((file) => file['spec-id'] !== undefined && !known.has(file['spec-id']));
   if (unknown)
     throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${unknown['spec-id']} any more`);
+}
+
+/** A column may have been retired since the files were written, and their values would be lost. Throws SchemaError. */
+function checkRetired(base: TableMetadata, files: readonly NewDataFile[]): void {
+  if (!(retiredColumnsProperty in base.properties)) return;
+  const known = new Set(Array.from(walkFields(currentSchema(base)), ({ id }) => id));
+  for (const file of files)
+    for (const [id, count] of file['value-counts'] ?? [])
+      if (id <= base['last-column-id'] && !known.has(id) && count > (file['null-value-counts']?.get(id) ?? 0))
+        throw new SchemaError('INCOMPATIBLE_CHANGE', `the column with the field id ${id} was retired meanwhile`);
 }

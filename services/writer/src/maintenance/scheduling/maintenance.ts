@@ -10,6 +10,7 @@ import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { TableSet } from '../../table/table-set.ts';
 import type { WriterContext } from '../../writer-context.ts';
 import { allTables } from '../all-tables.ts';
+import { retireColumns } from '../cleanup/retire-columns.ts';
 import { SavedDeletions } from '../cleanup/saved-deletions.ts';
 import { countExpiring } from '../cleanup/snapshots.ts';
 import { tableRowsMin } from '../index/update-roll-ups.ts';
@@ -124,6 +125,9 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       if (isAllTurn && !takesPart(table) && mayDivide(table.name)) await catchUp(table);
       if (takesPart(table)) await visit(table, lane, options);
       else visits.get(table.state.metadata['table-uuid'])?.assign(false, undefined);
+      await retireColumns(own, table).catch((err) => {
+        if (!stopping.aborted) logger.warn({ err, tenant: table.tenant, table: table.name }, 'cannot retire columns');
+      });
     });
     if (stopping.aborted) return;
     // If other writers have created a dropped table again, it is one of the others.

@@ -1,0 +1,29 @@
+// A retired column is one that was dropped while no file had a value of it. So no row has changed, and whatever was
+// derived from the files stays valid. See docs/formats/tables.md.
+import type { IcebergType } from '../schema/schema.ts';
+import { currentSchema, type TableMetadata } from './table-metadata.ts';
+
+/** JSON: the name and the type of each column, oldest first. */
+export const retiredColumnsProperty = 'signaldb.retired-columns';
+/** The ranges of the field ids that the schema lacks, if all of them were retired. */
+export const retiredIdsProperty = 'signaldb.retired-ids';
+
+const known = new WeakMap<TableMetadata, ReadonlyMap<string, IcebergType>>();
+
+/** The types of the retired columns whose names the table doesn't have again. */
+export function retiredColumns(metadata: TableMetadata): ReadonlyMap<string, IcebergType> {
+  const found = known.get(metadata) ?? read(metadata);
+  known.set(metadata, found);
+  return found;
+}
+
+function read(metadata: TableMetadata): Map<string, IcebergType> {
+  try {
+    const retired = new Map<string, IcebergType>(JSON.parse(metadata.properties[retiredColumnsProperty] ?? '[]'));
+    if (retired.size > 0) for (const { name } of currentSchema(metadata).fields) retired.delete(name);
+    return retired;
+  } catch {
+    // Other engines can change the property. Without it, queries only treat these names as unknown.
+    return new Map();
+  }
+}
