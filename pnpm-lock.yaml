@@ -1300,6 +1300,9 @@ importers:
       '@signaldb/schema':
         specifier: workspace:*
         version: link:../../packages/storage/schema
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../packages/storage/side-files
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../packages/storage/tables

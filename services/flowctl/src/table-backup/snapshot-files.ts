@@ -13,12 +13,13 @@ import {
 } from '@signaldb/iceberg';
 import { isNotFound, type ObjectStore } from '@signaldb/object-store';
 import { checksumOfFile, DamagedFileError, openDiskFile, ParquetError, verifyFile } from '@signaldb/parquet';
+import { indexObjectOf, parseRoot, rootNameOf } from '@signaldb/side-files/trace-index';
 import { withSideFiles } from '@signaldb/tables';
 import pMap from 'p-map';
 
 const filesAtOnce = 8;
 
-/** A data file, a delete file, a side file, a manifest or a manifest list. */
+/** A data file, a delete file, a side file, an object of the day index, a manifest or a manifest list. */
 export interface SnapshotFile {
   readonly key: string;
   /** Its key in a backup's directory, unless it is rewritten. No other content ever gets this key. */
@@ -27,7 +28,7 @@ export interface SnapshotFile {
   readonly entry?: DataFile;
   /** Whether it names other files, so that a copy has to be changed. */
   readonly isRewritten?: boolean;
-  /** Set for a side file, which may not exist. */
+  /** Set for a side file or an object of the day index, which may not exist. */
   readonly isOptional?: boolean;
   /** Set for a manifest or a list that can't be read. The files that it names are unknown. */
   readonly damage?: DamagedFileError;
@@ -37,6 +38,8 @@ export interface SnapshotFile {
 export async function* snapshotFiles(metadata: TableMetadata, store: ObjectStore): AsyncGenerator<SnapshotFile[]> {
   const snapshot = currentSnapshot(metadata);
   if (!snapshot) return;
+  // No tag keeps the index, so it comes before maintenance replaces its objects.
+  yield await indexFiles(metadata, store);
   const reader = createManifestReader({ store, cacheBytesMax: 0 });
   async function read<T>(uri: string, reading: Promise<readonly T[]>): Promise<[SnapshotFile, readonly T[]]> {
     const found = await reading.catch((error) => asDamage(uri, error));
@@ -50,6 +53,19 @@ export async function* snapshotFiles(metadata: TableMetadata, store: ObjectStore
     yield [...live.flatMap(({ file, snapshotId }) => filesOf(store.keyOf(file['file-path']), file, snapshotId)), own];
   }
   yield [list];
+}
+
+/** The objects of the day index. A table is complete without them, but building them again may take days. */
+async function indexFiles({ location, properties }: TableMetadata, store: ObjectStore): Promise<SnapshotFile[]> {
+  const name = rootNameOf(properties);
+  if (name === undefined) return [];
+  const keyOf = (object: string): string => indexObjectOf(store.keyOf(location), object);
+  const root = await store
+    .get(keyOf(name))
+    .then(parseRoot)
+    .catch((error) => asDamage(store.uri(keyOf(name)), error));
+  const segments = root instanceof DamagedFileError ? [] : [...root.segments, ...(root.rollUps ?? [])];
+  return [{ name }, ...segments].map((one) => ({ key: keyOf(one.name), sharedKey: keyOf(one.name), isOptional: true }));
 }
 
 /** A file with its side files. */
