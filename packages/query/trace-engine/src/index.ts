@@ -1,3 +1,4 @@
+export { correctCalls, type LateTraces } from './calls/correct-calls.ts';
 export type { CallSegment, CallsInfo } from './calls/format.ts';
 export { callsKind } from './calls/kind.ts';
 export { fitsCalls, readsParents } from './calls/select-pairs.ts';

@@ -5,12 +5,14 @@ import { columnRevisionOf } from '@signaldb/iceberg';
 import { earliest, latest, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import type { ReadRange } from '@signaldb/side-files';
 import {
+  allowsLateRows,
   digestOfHour,
   findCovering,
   type HourRange,
   hourMs,
   hourRangeOf,
   hoursOfSegment,
+  inputsOf,
   type Period,
   periodsOf,
   type RollUpKind,
@@ -24,6 +26,14 @@ import { type LazyFiles, readOnce } from '../tables/lazy-files.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { readIndexRoot } from './index-root.ts';
 
+/** Hours whose roll-up lacks rows, and has to be corrected for them. See `RollUpKind.lateRowsMax`. */
+export interface LateHours {
+  readonly hours: readonly number[];
+  /** The files that it was built from, and the others that it would be built from now. These may be uncommitted. */
+  readonly covered: readonly TableFile[];
+  readonly added: readonly TableFile[];
+}
+
 /** A segment of roll-ups, for one query. It describes hidden rows too. */
 export interface MatchingSegment {
   /** Never used again for other content. */
@@ -34,6 +44,8 @@ export interface MatchingSegment {
   readonly hours: readonly number[];
   /** The files of these hours that were committed after it was built. They are in the rest. */
   readonly added: readonly TableFile[];
+  /** Those of `hours` that count only after a correction. */
+  readonly late: readonly LateHours[];
   /** All hours that it has. */
   readonly allHours: readonly number[];
   /** Reads a part and keeps it in memory. Undefined if the object is missing or unavailable, or `open` throws ParquetError. */
@@ -67,6 +79,7 @@ export interface RollUpOptions {
 
 interface Match extends Pick<MatchingSegment, 'hours' | 'added'> {
   readonly segment: RollUpSegment;
+  readonly late?: LateHours;
 }
 
 type IndexReader = Pick<SideFiles, 'getOfIndex' | 'readOfIndex'>;
@@ -98,7 +111,8 @@ export async function findRollUps(
   const { location } = table.metadata;
   const idOf = fileIdsOf(root, location);
   const ofManifests = await rangesOfManifests(table, root, idOf);
-  const listed = kind.isAdditive ? table.files.filter(isCommitted) : table.files;
+  const listed = allowsLateRows(kind) ? table.files.filter(isCommitted) : table.files;
+  const uncommitted = kind.lateRowsMax ? table.files.filter((file) => !isCommitted(file)) : [];
   const periods = periodsOf([...ofManifests.flat(), ...listed.flatMap((file) => rangesOfRows(file, idOf))]);
   const ofDays = Map.groupBy(candidates, ({ baseHour }) => Math.floor(baseHour / 24));
   async function match({ first, last }: Period, index: number): Promise<Match[]> {
@@ -108,15 +122,24 @@ export async function findRollUps(
     if (built.length === 0 || !hours.every((hour) => isWanted(hour))) return [];
     const digest = digestOfHour(kind, periods, index);
     const segment = built.find((one) => one.digests[first - one.baseHour] === digest);
-    if (segment || !kind.isAdditive) return segment ? [{ segment, hours, added: [] }] : [];
-    const isWithin = ([hour]: HourRange): boolean => hour >= first && hour <= last;
+    const isNear = ([from, to]: HourRange): boolean => from <= last + 1 && to >= first - 1;
+    const recent = uncommitted.filter((file) => rangesOfRows(file, idOf).some(isNear));
+    if (segment && recent.length === 0) return [{ segment, hours, added: [] }];
+    if (!allowsLateRows(kind)) return [];
+    const inputs = inputsOf(kind, periods, index);
+    const isWithin = ([hour]: HourRange): boolean => hour >= inputs[0]!.first && hour <= inputs.at(-1)!.last;
     const manifests = table.manifests.filter((_, i) => ofManifests[i]!.some(isWithin));
     const files = [listed, ...(await Promise.all(manifests.map((one) => one.files())))].flat().flatMap((file) => {
       const range = rangeOfFile(file, idOf);
       return isWithin(range) ? { file, sequence: file.sequenceNumber ?? 0, hash: range[2] } : [];
     });
     const found = findCovering(files, hours, built);
-    return found ? [{ segment: found.segment, hours, added: found.added.map(({ file }) => file) }] : [];
+    if (!found) return [];
+    const added = found.added.map(({ file }) => file);
+    if (kind.isAdditive) return [{ segment: found.segment, hours, added }];
+    const covered = files.flatMap((one) => (added.includes(one.file) ? [] : one.file));
+    const own = added.filter((file) => hours.includes(rangeOfFile(file)[0]));
+    return [{ segment: found.segment, hours, added: own, late: { hours, covered, added: [...added, ...recent] } }];
   }
   const matches = (await pMap(periods, match, { concurrency: readsAtOnce })).flat();
   const opened = Array.from(
@@ -125,6 +148,7 @@ export async function findRollUps(
       ...openSegment(reader, location, segment),
       hours: own.flatMap(({ hours }) => hours),
       added: own.flatMap(({ added }) => added),
+      late: own.flatMap(({ late }) => late ?? []),
     }),
   );
   const accepted = await pMap(opened, (segment) => accepts(segment), { concurrency: readsAtOnce });
@@ -170,7 +194,7 @@ function openSegment(
   reader: IndexReader,
   table: string,
   segment: RollUpSegment,
-): Omit<MatchingSegment, 'hours' | 'added'> {
+): Omit<MatchingSegment, 'hours' | 'added' | 'late'> {
   const uri = indexObjectOf(table, segment.name);
   return {
     uri,

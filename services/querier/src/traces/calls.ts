@@ -1,12 +1,13 @@
 // Answers counts of spans by their parents from the roll-up of calls: docs/formats/calls.md.
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import { allTime, widen } from '@signaldb/query-kit/time';
+import { allTime, type BoundedRange, widen } from '@signaldb/query-kit/time';
 import { openSummary } from '@signaldb/side-files/summary';
 import {
   type CallSegment,
   type CallsInfo,
   callsKind,
   columnsOfMetrics,
+  correctCalls,
   evaluateCalls,
   extentOfFile,
   fitsCalls,
@@ -22,6 +23,7 @@ import type { QueryRun } from '../query/answers.ts';
 import { scanTables } from '../row-groups/scan-tables.ts';
 import { filesIn } from '../tables/lazy-files.ts';
 import type { QueryContext } from './context.ts';
+import { LateTraceReader } from './late-traces.ts';
 import { isTiny } from './list-spans.ts';
 import { useSpansOf } from './use-spans.ts';
 
@@ -77,10 +79,37 @@ async function findSegments(
       return {
         policy,
         otherExtents: otherFiles.map(extentOfFile),
-        segments: segments.map((segment) => callSegmentOf(context, segment)),
+        segments: await corrected(
+          context,
+          segments,
+          startsOfSteps(steps),
+          new LateTraceReader(context, own!, run.signal),
+        ),
       };
     },
   );
+}
+
+/** Hours with late spans get segments of their own. With too many such spans, they are left to the scan. */
+async function corrected(
+  context: QueryContext,
+  segments: readonly MatchingSegment[],
+  { min, max }: BoundedRange,
+  reader: LateTraceReader,
+): Promise<CallSegment[]> {
+  const all: CallSegment[] = [];
+  for (const segment of segments) {
+    const stored = callSegmentOf(context, segment);
+    const lateHours = segment.late.flatMap(({ hours }) => hours);
+    all.push({ ...stored, hours: stored.hours.filter((hour) => !lateHours.includes(hour)) });
+    for (const late of segment.late) {
+      const isAsked = late.hours.some((hour) => BigInt(hour) * hourNs + 1n >= min && BigInt(hour + 1) * hourNs <= max);
+      const traces = isAsked && (await reader.read(late));
+      const own = traces && (await correctCalls({ ...stored, hours: late.hours }, traces));
+      if (own) all.push(own);
+    }
+  }
+  return all;
 }
 
 /** A segment is small, so one request fetches all of it. */

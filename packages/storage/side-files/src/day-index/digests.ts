@@ -51,14 +51,20 @@ export function periodsOf(ranges: readonly HourRange[]): Period[] {
 export const sumByHours = (ranges: readonly HourRange[]): HourRange[] =>
   periodsOf(ranges).map(({ first, last, digest }) => [first, last, digest]);
 
-/** The digest that a kind's roll-up needs for each hour of the period at an index. */
-export function digestOfHour({ readsNeighbours }: RollUpKind, periods: readonly Period[], index: number): number {
-  const { first, last, digest } = periods[index]!;
-  if (!readsNeighbours) return digest;
-  const [before, after] = [periods[index - 1], periods[index + 1]];
-  const sum = (digest + (before?.last === first - 1 ? before.digest : 0)) % modulus;
-  return (sum + (after?.first === last + 1 ? after.digest : 0)) % modulus;
+/** The periods from whose files a kind's roll-up of the period at an index is built, in ascending order. */
+export function inputsOf({ readsNeighbours }: RollUpKind, periods: readonly Period[], index: number): Period[] {
+  const [before, own, after] = [periods[index - 1], periods[index]!, periods[index + 1]];
+  if (!readsNeighbours) return [own];
+  return [...(before?.last === own.first - 1 ? [before] : []), own, ...(after?.first === own.last + 1 ? [after] : [])];
 }
+
+/** The digest that a kind's roll-up needs for each hour of the period at an index. */
+export const digestOfHour = (kind: RollUpKind, periods: readonly Period[], index: number): number =>
+  inputsOf(kind, periods, index).reduce((sum, { digest }) => (sum + digest) % modulus, 0);
+
+/** Whether a kind's roll-ups still count when rows were added to their hours. */
+export const allowsLateRows = ({ isAdditive = false, lateRowsMax = 0 }: RollUpKind): boolean =>
+  isAdditive || lateRowsMax > 0;
 
 /** A file of a period, with the sequence number of the commit that added it. */
 export interface CommittedFile {

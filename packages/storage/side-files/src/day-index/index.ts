@@ -1,8 +1,10 @@
 export {
+  allowsLateRows,
   digestOfHour,
   findCovering,
   type HourRange,
   hourRangeOf,
+  inputsOf,
   type Period,
   periodsOf,
   sumByHours,

@@ -13,6 +13,8 @@ export interface RollUpKind {
   readonly readsNeighbours?: boolean;
   /** Set if rows never repeat or replace others. Rows that were added later are then read beside the roll-up. */
   readonly isAdditive?: boolean;
+  /** For a kind that isn't additive: queries correct its roll-ups for up to this many rows that were added later. */
+  readonly lateRowsMax?: number;
   /** Limits the size of a merge's inputs, for a kind that merges in memory. */
   readonly mergedBytesMax?: number;
 }

@@ -1,10 +1,13 @@
 // Decides which hours of a table are rolled up, and which segments are merged.
 
 import {
+  allowsLateRows,
   digestOfHour,
   findCovering,
   hourMs,
   hoursOfSegment,
+  inputsOf,
+  type Period,
   periodsOf,
   type RollUpKind,
   type RollUpSegment,
@@ -55,29 +58,30 @@ const coveredRounds = 60;
 const keptRoundsOf = ({ bytes }: RollUpSegment): number => Math.min(180, Math.max(patientRounds, bytes / 2 ** 21));
 
 const dayOf = (hour: number): number => Math.floor(hour / 24);
+const hoursOf = ({ first, last }: Pick<Period, 'first' | 'last'>): number[] =>
+  Array.from({ length: last - first + 1 }, (_, k) => first + k);
 
 /** Compares segments with a table's files. The newest day comes first. Segments without a matching hour are left out. */
 export function planDays(kind: RollUpKind, files: readonly SpanFile[], segments: readonly RollUpSegment[]): DayPlan[] {
   const periods = periodsOf(files.map(rangeOf));
+  const inputs = new Map<number, Period[]>();
   const wanted = periods.flatMap(({ first, last }, i): WantedHours[] => {
     if (first <= 0 || dayOf(first) !== dayOf(last)) return [];
-    const hours = Array.from({ length: last - first + 1 }, (_, k) => first + k);
+    const hours = hoursOf({ first, last });
+    inputs.set(first, inputsOf(kind, periods, i));
     return [{ hours, digest: digestOfHour(kind, periods, i) }];
   });
   const stored = Map.groupBy(segments, ({ baseHour }) => dayOf(baseHour));
   const days = Map.groupBy(wanted, ({ hours }) => dayOf(hours[0]!));
-  const byFirstHour = Map.groupBy(kind.isAdditive ? files : [], (file) => rangeOf(file)[0]);
+  const byFirstHour = Map.groupBy(allowsLateRows(kind) ? files : [], (file) => rangeOf(file)[0]);
+  const filesOf = (period: Period): SpanFile[] => hoursOf(period).flatMap((hour) => byFirstHour.get(hour) ?? []);
   return [...days].reverse().map(([day, ofDay]) => {
     const built = stored.get(day) ?? [];
     const states = ofDay.map((period): PeriodState => {
       const { hours, digest } = period;
       const segment = built.find(({ baseHour, digests }) => digests[hours[0]! - baseHour] === digest);
-      if (segment || !kind.isAdditive) return { hours, segment, missing: segment ? [] : [period] };
-      return withLateFiles(
-        period,
-        hours.flatMap((hour) => byFirstHour.get(hour) ?? []),
-        built,
-      );
+      if (segment || !allowsLateRows(kind)) return { hours, segment, missing: segment ? [] : [period] };
+      return withLateFiles(kind, period, inputs.get(hours[0]!)!.flatMap(filesOf), built);
     });
     const live = [...Map.groupBy(states, ({ segment }) => segment)].flatMap(([segment, own]) =>
       segment ? { segment, hours: own.flatMap(({ hours }) => hours) } : [],
@@ -100,13 +104,18 @@ interface PeriodState {
 }
 
 /** Long jobs add spans to past hours all the time. Meanwhile, a roll-up of the earlier files serves such an hour. */
-function withLateFiles(period: WantedHours, files: readonly SpanFile[], built: readonly RollUpSegment[]): PeriodState {
+function withLateFiles(
+  { lateRowsMax = Infinity }: RollUpKind,
+  period: WantedHours,
+  files: readonly SpanFile[],
+  built: readonly RollUpSegment[],
+): PeriodState {
   const { hours } = period;
   const rowsOf = (some: readonly SpanFile[]): number => some.reduce((sum, { rows }) => sum + rows, 0);
   const ordered = withDigests(files.map((file) => ({ ...file, hash: rangeOf(file)[2] })));
   const covering = findCovering(ordered, hours, built);
   const segment = covering?.segment;
-  let room = lateShareMax * rowsOf(files);
+  let room = Math.min(lateRowsMax, lateShareMax * rowsOf(files));
   if (covering && rowsOf(covering.added) <= room) return { hours, segment, missing: [{ ...period, isCovered: true }] };
   const last = ordered.findLastIndex(({ rows }) => {
     room -= rows;
