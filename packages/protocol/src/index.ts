@@ -127,6 +127,7 @@ export { queryStream } from './query/metrics/query-stream.ts';
 export {
   cancelQuery,
   checkReady,
+  countRawHours,
   type DivideRequest,
   describeStatement,
   divideTimes,

@@ -105,11 +105,13 @@ export function createEngine(
         store: warehouse,
         dir: join(dataDir, 'ranges'),
         bytesMax: diskBytesMax,
+        indexBytesMax: memory.part('querier.range-index'),
         isDiskLow: async () => (await diskSpace(dataDir)).pressure !== 'none',
         onDiskError: ({ message }) => onFallback('range_cache_failed', message),
       })
     : undefined;
   watchRanges(metrics, ranges);
+  memory.track('querier.range-index', { bytes: () => ranges?.indexBytes ?? 0 });
   const idleChecks = everyTick(3_600_000, () => ranges?.forgetIdle());
   const cached = ranges?.store ?? warehouse;
   const store = peers.copies ? withFallback(cached, peers.copies) : cached;
@@ -226,6 +228,7 @@ export function createEngine(
     },
     tail: engines.tail,
     divide: (request) => divide({ ...request, partsOf: () => request.parts }),
+    countRawHours: async (request) => (await import('./index/raw-hours.ts')).countRawHours(engines.scan, request),
     async purge({ tenant, table }) {
       await reader.purge(tenant, table);
       await localFiles.purge(tenant);

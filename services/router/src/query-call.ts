@@ -12,6 +12,7 @@ import { beginQuery, dashboardHeader, type Recording, recordQuery } from './audi
 import type { RouterConfig } from './config.ts';
 import { endedEarly, type QuerierSource, runTicket, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
+import { explainTimeout } from './split/explain-timeout.ts';
 
 /** The settings and queriers that the endpoints of queries use. */
 export interface QueryRouteOptions {
@@ -121,7 +122,8 @@ export class QueryCall {
 
   #recorded(ticket: Ticket, run: () => Promise<Answer>): Promise<Answer> {
     this.#onIncomplete = beginQuery(this.#source, ticket);
-    return recordQuery(this.#source, ticket, this.#caller.signal, run);
+    const explained = () => run().catch((error) => explainTimeout(this.#source, ticket, error));
+    return recordQuery(this.#source, ticket, this.#caller.signal, explained);
   }
 
   /** Runs a ticket for each tenant, and concatenates the results. @param first the first tenant's, if it is known */

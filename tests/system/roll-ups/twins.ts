@@ -53,6 +53,10 @@ export class Twins implements AsyncDisposable {
     return this.#server!.flowctl.catalog;
   }
 
+  get controlPlane(): Signaldb['flowctl']['controlPlane'] {
+    return this.#server!.flowctl.controlPlane;
+  }
+
   /** Starts or restarts the server. That commits all rows, and empties the caches. */
   async start(): Promise<void> {
     await this.#server?.close();

@@ -70,6 +70,14 @@ export const divideTimes = defineAction({
 });
 export type DivideRequest = Content<typeof divideTimes.request>;
 
+/** Counts the whole hours of a range that have committed rows, and those of them without a roll-up. */
+export const countRawHours = defineAction({
+  type: 'raw_hours',
+  description: 'counts the hours of a range that have no roll-up',
+  request: fields({ tenant: tenantName, signal: z.enum(['traces', 'logs', 'metrics']), ...times }),
+  result: fields({ hours: count, rawHours: count }),
+});
+
 /** Fails with the reasons if the next query would fail. */
 export const checkReady = defineAction({
   type: 'ready',

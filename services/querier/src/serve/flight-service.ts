@@ -5,6 +5,7 @@ import {
   actionService,
   cancelQuery,
   checkReady,
+  countRawHours,
   type DivideRequest,
   describeRestricted,
   describeStatement,
@@ -25,6 +26,7 @@ import {
 import { type PurgeRequest, purgeAction } from '@signaldb/protocol/admin-actions';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
+import type { RawHours } from '../index/raw-hours.ts';
 import type { AnsweredTicket, QueryRun, Tail } from '../query/answers.ts';
 import { type ReceivedStep, receiveStep } from '../sql/receive-step.ts';
 import type { SqlService } from '../sql/sql-service.ts';
@@ -40,6 +42,7 @@ export interface FlightServiceOptions extends ExecutionOptions {
   readonly sql: SqlService;
   readonly sqlTenants: () => readonly string[];
   readonly divide: (request: DivideRequest) => Promise<bigint[]>;
+  readonly countRawHours: (request: Omit<DivideRequest, 'parts'>) => Promise<RawHours>;
   /** Removes the files that have left a table from the caches. */
   readonly purge: (request: PurgeRequest) => Promise<void>;
   readonly probes: QuerierProbes;
@@ -83,6 +86,7 @@ export function createFlightService(given: FlightServiceOptions): QuerierService
       actionHandler(divideTimes, async (request, { signal }) => ({
         borders: await timed(options, 'divide', signal, () => options.divide(request)),
       })),
+      actionHandler(countRawHours, (request) => options.countRawHours(request)),
       actionHandler(checkReady, async () => {
         const problems = await problemsOf(options.probes);
         if (problems.length > 0) throw new GrpcError(Status.UNAVAILABLE, problems.join('; '));
