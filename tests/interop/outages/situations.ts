@@ -32,6 +32,8 @@ export async function startIngress(port: number) {
     );
     incoming.pipe(outgoing.on('error', reject));
   });
+  // The default is the workers' interval, so a write could meet a closing connection.
+  server.keepAliveTimeout = 600_000;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const ingress = { url, isDown: false, name: '', [Symbol.dispose]: () => void server.close() };

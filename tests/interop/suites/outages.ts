@@ -125,6 +125,8 @@ async function violationsOf(
   for (const [situation, ms] of delaysMs)
     log(`${layout}, ${situation}: the latest page took ${Math.round(ms / 1000)} s`);
   log(`${layout}: Prometheus has sent ${pages} pages`);
+  // Another lane's error would hide them.
+  for (const violation of violations) log(`${layout}, ${violation}`);
   assert.ok(pages > 5);
   return violations.map((violation) => `${layout}, ${violation}`);
 }
