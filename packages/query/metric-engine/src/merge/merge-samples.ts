@@ -46,6 +46,16 @@ export class SampleList implements StoredSeries {
     if (this.deltaStartsMs) this.deltaStartsMs[at] = from.deltaStartsMs?.[i] ?? NaN;
   }
 
+  /** Copies the samples from `start` to `end - 1` of a series to the end. */
+  append(from: StoredSeries, start: number, end: number): void {
+    if (from.histograms || from.stale || from.deltaStartsMs) for (let i = start; i < end; i++) this.copy(from, i);
+    else {
+      this.timesMs.set(from.timesMs.subarray(start, end), this.length);
+      this.values.set(from.values.subarray(start, end), this.length);
+      this.length += end - start;
+    }
+  }
+
   finish(): StoredSeries {
     return {
       labels: this.labels,

@@ -8,9 +8,9 @@ import { countUpTo } from '@signaldb/query-kit';
 import { orderOf, SampleList } from './merge-samples.ts';
 
 /** Longer scrape intervals count as this one. */
-const intervalMsMax = 120_000;
+export const intervalMsMax = 120_000;
 /** Two samples that are more intervals apart have a gap between them. */
-const gapIntervals = 1.5;
+export const gapIntervals = 1.5;
 const gapMsMax = gapIntervals * intervalMsMax;
 /** Samples that are at most this share of an interval apart count as simultaneous. */
 const toleranceIntervals = 0.05;
@@ -25,7 +25,12 @@ interface Replica {
 function replicaOf(all: StoredSeries): Replica {
   if (!all.stale) return { all, samples: all };
   const samples = new SampleList(all.labels, all.stale.length);
-  for (const [i, isStale] of all.stale.entries()) if (!isStale) samples.copy(all, i);
+  for (let from = 0; from < all.stale.length; ) {
+    const marker = all.stale.indexOf(1, from);
+    const to = marker < 0 ? all.stale.length : marker;
+    samples.append({ ...all, stale: undefined }, from, to);
+    from = to + 1;
+  }
   return { all, samples: samples.finish() };
 }
 
@@ -126,38 +131,62 @@ function forgetHint({ histograms, length }: SampleList): void {
   if (histogram?.hint === 'reset') histograms![length - 1] = { ...histogram, hint: 'unknown' };
 }
 
-/** The samples that no replica of higher rank covers, and the stale markers at which no other replica has the series. */
-function picksOf(replica: Replica, rank: number, replicas: readonly Replica[]): Pick[] {
-  const { all, samples } = replica;
-  const isCovered = new Uint8Array(samples.timesMs.length);
-  for (const preferred of replicas.slice(0, rank)) markCovered(preferred, replica, isCovered);
+/** The stale markers of a replica at which no replica has the series. */
+function markersOf({ all }: Replica, replicas: readonly Replica[]): Pick[] {
   const picks: Pick[] = [];
-  for (let index = 0; index < isCovered.length; index++) if (!isCovered[index]) picks.push({ series: samples, index });
-  for (const [index, isStale] of all.stale?.entries() ?? [])
-    if (isStale && !replicas.some((other) => isLive(other, all.timesMs[index]!))) picks.push({ series: all, index });
+  for (let index = all.stale?.indexOf(1) ?? -1; index >= 0; index = all.stale!.indexOf(1, index + 1))
+    if (!replicas.some((other) => isLive(other, all.timesMs[index]!))) picks.push({ series: all, index });
+  return picks;
+}
+
+/** The samples that no replica of higher rank covers. */
+function fillsOf(replica: Replica, preferred: readonly Replica[]): Pick[] {
+  const { samples } = replica;
+  const isCovered = new Uint8Array(samples.timesMs.length);
+  for (const other of preferred) markCovered(other, replica, isCovered);
+  const picks: Pick[] = [];
+  for (let index = isCovered.indexOf(0); index >= 0; index = isCovered.indexOf(0, index + 1))
+    picks.push({ series: samples, index });
   return picks;
 }
 
 /** @param copies in the order of their replicas' names */
 export function mergeReplicas(copies: readonly StoredSeries[]): StoredSeries {
   const replicas = copies.map(replicaOf);
-  const [first, ...others] = replicas as [Replica, ...Replica[]];
-  const fills = others.flatMap((replica, i) => picksOf(replica, i + 1, replicas));
-  if (fills.length === 0 && !first.all.stale) return first.all;
-  const picks = picksOf(first, 0, replicas).concat(fills);
-  const merged = new SampleList(first.all.labels, picks.length);
-  const baselines: (Sample | undefined)[] = new Array(picks.length);
+  const { all, samples: own } = replicas[0]!;
+  const picks = replicas.flatMap((replica, rank) => [
+    ...(rank > 0 ? fillsOf(replica, replicas.slice(0, rank)) : []),
+    ...markersOf(replica, replicas),
+  ]);
+  if (picks.length === 0) return own;
+  const merged = new SampleList(all.labels, own.timesMs.length + picks.length);
+  const baselines: (Sample | undefined)[] = new Array(merged.timesMs.length);
+  let hasBaselines = false;
   let previous: Pick | undefined;
-  for (const position of orderOf(new Float64Array(picks.map(timeOf)))) {
-    const pick = picks[position]!;
-    if (merged.length > 0 && merged.timesMs[merged.length - 1] === timeOf(pick)) continue;
+  function add(pick: Pick): void {
+    if (merged.length > 0 && merged.timesMs[merged.length - 1] === timeOf(pick)) return;
     merged.copy(pick.series, pick.index);
-    if (pick.series.stale?.[pick.index]) continue;
+    if (pick.series.stale?.[pick.index]) return;
     if (previous && previous.series !== pick.series && timeOf(pick) - timeOf(previous) <= gapMsMax) {
       baselines[merged.length - 1] = baselineOf(previous, pick, (ms) => showsReset(merged, baselines, ms));
+      hasBaselines = true;
       forgetHint(merged);
     }
     previous = pick;
   }
-  return { ...merged.finish(), ...(baselines.some(() => true) && { baselines: baselines.slice(0, merged.length) }) };
+  let next = 0;
+  /** All samples of the first replica count. Only the first of a run can follow another replica's. */
+  function addOwnUntil(end: number): void {
+    if (next < end) add({ series: own, index: next++ });
+    if (next >= end) return;
+    merged.append(own, next, end);
+    [previous, next] = [{ series: own, index: end - 1 }, end];
+  }
+  for (const position of orderOf(new Float64Array(picks.map(timeOf)))) {
+    addOwnUntil(countUpTo(own.timesMs, timeOf(picks[position]!)));
+    add(picks[position]!);
+  }
+  addOwnUntil(own.timesMs.length);
+  baselines.length = merged.length;
+  return { ...merged.finish(), ...(hasBaselines && { baselines }) };
 }

@@ -28,7 +28,7 @@ import { chunkValuesMax } from './floats.ts';
 import { type HourPlan, partsOf } from './hour-plan.ts';
 import { type Join, joinRow, type Piece, planJoin, sharedChunk } from './join-cells.ts';
 import { isUsedColumn, labelSetsIn } from './select-rows.ts';
-import type { SelectedDay, SelectedRows } from './selected-days.ts';
+import type { RowLimits, SelectedDay, SelectedRows } from './selected-days.ts';
 
 const blocksAheadMax = 16;
 
@@ -68,7 +68,7 @@ export class CellReader {
   readonly needs = (part: string): boolean =>
     this.#parts.has(part) || isUsedColumn(this.#store, this.#walk.usedLabels, part);
 
-  async add({ firstHour, blocks }: SelectedDay, piece: Piece): Promise<void> {
+  async add({ firstHour, blocks }: SelectedDay, piece: Piece, limitsOf?: RowLimits): Promise<void> {
     const hours = (1 << piece.to) - (1 << piece.from);
     const plans = Array.from({ length: 24 }, (_, hour) => this.#plans.get(firstHour + hour));
     const planned = plans.reduce((mask, plan, hour) => (plan ? mask | (1 << hour) : mask), 0) & hours;
@@ -76,7 +76,7 @@ export class CellReader {
     const open = ({ block }: SelectedRows) => block.fetch(this.needs);
     const join = this.#windows.use === 'change' ? planJoin(this.#windows, firstHour * hourMs, piece, plans) : undefined;
     for await (const [rows] of readAhead(used, { open, aheadMax: () => blocksAheadMax })) {
-      this.#addRows(rows, planned & rows.validHours, plans, join);
+      this.#addRows(rows, planned & rows.validHours, plans, join, limitsOf?.(rows));
       rows.block.release();
       await this.#store.slice.pause();
     }
@@ -87,12 +87,17 @@ export class CellReader {
     wanted: number,
     plans: readonly (HourPlan | undefined)[],
     join: Join | undefined,
+    limits: ReturnType<RowLimits>,
   ): void {
+    // Others add to the windows of a limited row.
+    const openJoin = join &&
+      limits && { ...join, overlaps: join.overlaps.map((one) => ({ ...one, isComplete: false })) };
     const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.needs);
     const groups = new Int32Array(rows.length).fill(-1);
     const decoder = new CellDecoder(block, (part) => this.#parts.has(part), cells);
     for (let i = 0, endOfChunk = 0, firstOfChunk = 0; i < rows.length; i++) {
-      if ((hours[i]! & wanted) === 0) continue;
+      const own = wanted & (limits?.[i] ?? -1);
+      if ((hours[i]! & own) === 0) continue;
       if (i >= endOfChunk) {
         firstOfChunk = firstCells[i]!;
         while (endOfChunk < rows.length && firstCells[endOfChunk]! + 24 <= firstOfChunk + chunkValuesMax) endOfChunk++;
@@ -103,9 +108,10 @@ export class CellReader {
       const series = this.#windows.seriesOf(low[i]!, high[i]!, group);
       if (series < 0) continue;
       const cell = firstCells[i]! - firstOfChunk;
-      const allFlags = flagsOfRow(hours[i]!, wanted, cell);
-      if (join && !(allFlags & startsWithSample)) joinRow(join, series, group, hours[i]!, wanted, cell);
-      else this.#addRow(series, hours[i]!, wanted, cell, plans);
+      const allFlags = flagsOfRow(hours[i]!, own, cell);
+      if (join && !(allFlags & startsWithSample))
+        joinRow(own === wanted ? join : openJoin!, series, group, hours[i]!, own, cell);
+      else this.#addRow(series, hours[i]!, own, cell, plans);
       if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
     }
   }

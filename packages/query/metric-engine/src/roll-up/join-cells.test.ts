@@ -96,9 +96,11 @@ it.each(['increase(x[62m30s])', 'sum_over_time(x[5m])', 'x offset 1ms', 'x offse
   },
 );
 
+it.each(['count_over_time(pair[2h])', 'increase(handover[2h])'])('merges %s without files', async (query) => {
+  expect(await compare(query, 60)).toEqual([]);
+});
+
 it.each([
-  ['count_over_time(pair[2h])', []],
-  ['increase(handover[2h])', []],
   ['count_over_time(x[2h])', [0]],
   ['count_over_time(x[2h])', [2]],
 ])('%s with the outdated hours %j needs files', async (query, outdated) => {

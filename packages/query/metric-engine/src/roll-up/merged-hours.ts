@@ -7,7 +7,7 @@ import type { SelectedDay, SelectedRows } from './selected-days.ts';
 export type DayInContext = readonly [before: SelectedDay | undefined, day: SelectedDay, after: SelectedDay | undefined];
 
 /** Adds the neighbours of each hour. */
-const widened = (hours: number): number => hours | (hours << 1) | (hours >>> 1);
+export const widened = (hours: number): number => hours | (hours << 1) | (hours >>> 1);
 
 /** The hashes of the rows that belong together, and what tells their senders apart. */
 type Families = Pick<SelectedRows, 'low' | 'high'> & { readonly senders: Int32Array };
@@ -44,17 +44,42 @@ function findMeetings(days: DayInContext, familiesOf: (rows: SelectedRows) => Fa
   return { merged, changes };
 }
 
-/** Masks of the day's hours: those that need their samples, and those at which a series changes its row. */
-export function mergedHours(days: DayInContext): { readonly merged: number; readonly changes: number } {
+/** Merging replicas from segments takes about a kilobyte for each selected row of a day. */
+const pairedRowsMax = 100_000;
+
+/** Each replica of a series is a family of its own. */
+const ofOneReplica = ({ low, high, hidden, replicas }: SelectedRows): Families => ({
+  low: replicas ? low.map((hash, i) => hash + Math.imul(replicas.numbers[i]!, 0x9e37_79b1)) : low,
+  high,
+  senders: hidden,
+});
+
+/** The first two are masks of the day's hours. */
+interface MergedHours {
+  /** These need the data files. */
+  readonly merged: number;
+  /** At these, a series changes its row. With `hasPairs`, that is one replica's copy of a series. */
+  readonly changes: number;
+  /** Whether replicas meet in other hours. */
+  readonly hasPairs: boolean;
+}
+
+export function mergedHours(days: DayInContext): MergedHours {
   const all = days.flatMap((day) => day?.blocks ?? []);
   const hasSenders = all.some(({ hasHidden }) => hasHidden);
-  const { merged, changes } = findMeetings(
-    hasSenders ? days : [undefined, days[1], undefined],
-    ({ low, high, hidden }) => ({ low, high, senders: hidden }),
-  );
+  const ofSeries = findMeetings(hasSenders ? days : [undefined, days[1], undefined], ({ low, high, hidden }) => ({
+    low,
+    high,
+    senders: hidden,
+  }));
+  const count = days[1].blocks.reduce((sum, { rows }) => sum + rows.length, 0);
+  const mayHavePairs = ofSeries.merged !== 0 && count <= pairedRowsMax && all.some(({ replicas }) => replicas);
+  const ofReplicas = mayHavePairs ? findMeetings(days, ofOneReplica) : ofSeries;
+  const hasPairs = (ofSeries.merged & ~ofReplicas.merged) !== 0;
+  const { merged, changes } = hasPairs ? ofReplicas : ofSeries;
   const ofSiblings = all.some(({ siblings }) => siblings)
     ? findMeetings(days, ({ siblings, low }) => siblings && { ...siblings, senders: low }).merged
     : 0;
   // The marker that ends a sibling may fall into the next hour.
-  return { merged: (merged | ofSiblings | (ofSiblings << 1)) >> 1, changes: changes >> 1 };
+  return { merged: (merged | ofSiblings | (ofSiblings << 1)) >> 1, changes: changes >> 1, hasPairs };
 }

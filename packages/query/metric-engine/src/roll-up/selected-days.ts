@@ -7,7 +7,7 @@ import type { MetricStore, StoredSegment, Times } from '../select/point-groups.t
 import { hashLabel } from '../series-index/hashes.ts';
 import { countHours, maskOf } from './cell.ts';
 import { type Block, floatKind, labelOfColumn, pointPrefix } from './segment.ts';
-import { isShown, openStored, RowSelector } from './select-rows.ts';
+import { isShown, labelIn, openStored, RowSelector } from './select-rows.ts';
 
 /** The selected rows of a block. Each array has an element for each of them. */
 export interface SelectedRows {
@@ -20,6 +20,8 @@ export interface SelectedRows {
   /** A hash of the stored labels that the series lacks, such as that of its replica. */
   readonly hidden: Int32Array;
   readonly hasHidden: boolean;
+  /** Only if the block has a replica label. Each row's replica is a position in `names`, which all blocks share. */
+  readonly replicas: { readonly numbers: Int32Array; readonly names: readonly string[] } | undefined;
   /** Only if the part was fetched, and any row may have siblings. */
   readonly siblings: { readonly low: Int32Array; readonly high: Int32Array } | undefined;
   /** A bit for each hour of the day with a cell. Only those that are in `validHours` count. */
@@ -30,6 +32,9 @@ export interface SelectedRows {
   readonly usedHours: number;
   readonly hasOnlyFloats: boolean;
 }
+
+/** For some rows of a block, by their positions: the only hours of the day that a reader adds. */
+export type RowLimits = (rows: SelectedRows) => readonly (number | undefined)[] | undefined;
 
 export interface SelectedDay {
   readonly firstHour: number;
@@ -73,6 +78,28 @@ function hideColumn({ block, rows, low, high, hidden }: SelectedRows, column: st
   }
 }
 
+/** Numbers the replicas of one selection. A replica's name is that of `StreamDescription.replica`. */
+class Replicas {
+  readonly #names = [''];
+  readonly #numbers = new Map([['', 0]]);
+
+  of(store: MetricStore, block: Block, rows: Uint32Array): SelectedRows['replicas'] {
+    const labels = [...new Set(store.replicaLabels)].sort().flatMap((name) => labelIn(store, block, name) ?? []);
+    if (labels.length === 0) return undefined;
+    const numbers = new Int32Array(rows.length);
+    for (let i = 0; i < rows.length; i++) {
+      let name = '';
+      for (const { codes, strings } of labels) {
+        const value = strings[codes[rows[i]!]!]!;
+        if (value !== '') name = name === '' ? value : `${name}\0${value}`;
+      }
+      if (!this.#numbers.has(name)) this.#numbers.set(name, this.#names.push(name) - 1);
+      numbers[i] = this.#numbers.get(name)!;
+    }
+    return { numbers, names: this.#names };
+  }
+}
+
 /** @param shift the hour of the day at which the segment begins */
 function cellsOf(series: Part, rows: Uint32Array, shift: number, validHours: number) {
   const [masks, kinds] = [series.numbers('hours'), series.numbers('kinds')];
@@ -90,7 +117,7 @@ function cellsOf(series: Part, rows: Uint32Array, shift: number, validHours: num
 
 function selectIn(
   store: MetricStore,
-  selector: RowSelector,
+  { selector, replicas }: { readonly selector: RowSelector; readonly replicas: Replicas },
   stored: StoredSegment,
   block: Block,
   usesSiblings = false,
@@ -115,6 +142,7 @@ function selectIn(
     ...hashesIn(series),
     hidden,
     hasHidden: hiddenColumns.length > 0,
+    replicas: replicas.of(store, block, rows),
     siblings,
     ...cellsOf(series, rows, shift, validHours),
   };
@@ -126,6 +154,7 @@ function selectIn(
 export async function* selectDays(store: MetricStore, request: DayRequest): AsyncGenerator<SelectedDay> {
   const { matchers, startMs, endMs, usesSiblings, willFetch } = request;
   const selector = new RowSelector(store, matchers);
+  const replicas = new Replicas();
   let blocksPerSegment = 0;
 
   async function selectSegment(stored: StoredSegment): Promise<SelectedRows[]> {
@@ -143,7 +172,7 @@ export async function* selectDays(store: MetricStore, request: DayRequest): Asyn
     };
     const found: SelectedRows[] = [];
     for await (const [, block] of readAhead(numbers, { open, aheadMax: () => fewBlocks })) {
-      const selected = selectIn(store, selector, stored, block, usesSiblings);
+      const selected = selectIn(store, { selector, replicas }, stored, block, usesSiblings);
       if (selected) found.push(selected);
       if (!keepsParts) block.release();
       await store.slice.pause();

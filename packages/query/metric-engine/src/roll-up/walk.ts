@@ -11,6 +11,7 @@ import { SampleReader } from './add-samples.ts';
 import { countHours } from './cell.ts';
 import { type HourPlan, planHour } from './hour-plan.ts';
 import { type DayInContext, mergedHours } from './merged-hours.ts';
+import { PairReader } from './pairs/add-pairs.ts';
 import { PageReader } from './samples/add-pages.ts';
 import { type SelectedDay, selectDays } from './selected-days.ts';
 
@@ -21,7 +22,7 @@ const cutHoursMin = 4;
 const pagedStepMsMax = 6 * hourMs;
 /** A walk visits a sample once for each of its windows. */
 const pagedOverlapMax = 24;
-/** If more of a walk's hours need merging, as with a pair of Prometheus servers, whole series are faster than pages. */
+/** If more of a walk's hours need the data files for merging, whole series are faster than pages. */
 const mergedHoursPerDayMax = 12;
 
 /** The times of the rows that are in no segment, and that the selector may match. */
@@ -100,11 +101,12 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
     const middleMs = (walk.startMs + walk.endMs) / 2;
     const reader = new (planned.usesPages ? PageReader : CellReader)(store, walk, planned.plans);
     const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: reader.needs };
+    const pairs = new PairReader(store, walk, reader, planned.plans);
     let mergedHoursLeft = 0;
     for await (const days of inContext(selectDays(store, request))) {
       const [, day] = days;
       if (!day.blocks.every(({ hasOnlyFloats }) => hasOnlyFloats)) return false;
-      const { merged, changes } = mergedHours(days);
+      const { merged, changes, hasPairs } = mergedHours(days);
       mergedHoursLeft += mergedHoursPerDayMax - countHours(merged);
       if (planned.usesPages && !walk.isPreferred && mergedHoursLeft < 0) return false;
       const isRaw = (hour: number) => planned.rawHours.has(day.firstHour + hour) || (merged & (1 << hour)) !== 0;
@@ -112,7 +114,7 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
         if (isRaw(from)) continue;
         while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
         if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
-        await reader.add(day, { from, to });
+        await (hasPairs ? pairs.add(days, { from, to }) : reader.add(day, { from, to }));
         const wasBeforeMiddle = nextMs <= middleMs;
         nextMs = (day.firstHour + to) * hourMs;
         if (wasBeforeMiddle && nextMs > middleMs) store.onHalfWalked?.();

@@ -7,7 +7,7 @@ import type { MetricStore } from '../../select/point-groups.ts';
 import { firstHourIn } from '../cell.ts';
 import type { Piece } from '../join-cells.ts';
 import { isUsedColumn, labelSetsIn } from '../select-rows.ts';
-import type { SelectedDay, SelectedRows } from '../selected-days.ts';
+import type { RowLimits, SelectedDay, SelectedRows } from '../selected-days.ts';
 import { SampleUnpacker } from './packed-samples.ts';
 import { OpenPage, type Page, pagesOf, pagesPart, samplesPart } from './pages.ts';
 
@@ -24,14 +24,23 @@ interface PageRequest {
   readonly pages: UsedPage[];
 }
 
-function requestsOf(rows: SelectedRows, wanted: number): PageRequest[] {
-  const { block, hours, validHours, firstCells } = rows;
+interface PageVisit {
+  /** The whole parts of a block that are fetched. */
+  readonly needs: (part: string) => boolean;
+  /** The wanted hours of the selected row at a position, among those in which it has cells. */
+  readonly hoursOf: (rows: SelectedRows, position: number) => number;
+  /** Called while the block has its parts. The result gets each row that has wanted hours. */
+  readonly visitorOf: (rows: SelectedRows) => (page: OpenPage, position: number, hours: number) => void;
+}
+
+function requestsOf(rows: SelectedRows, { hoursOf }: PageVisit): PageRequest[] {
+  const { block, hours, firstCells } = rows;
   const requests: PageRequest[] = [];
   let next = 0;
   for (const page of pagesOf(block)) {
     const positions: number[] = [];
     for (; next < hours.length && firstCells[next]! < page.endCell; next++)
-      if (hours[next]! & validHours & wanted) positions.push(next);
+      if (hoursOf(rows, next)) positions.push(next);
     if (positions.length === 0) continue;
     const last = requests.at(-1)?.pages;
     if (last && page.start - last.at(-1)!.end <= gapBytesMax && page.end - last[0]!.start <= requestBytesMax)
@@ -39,6 +48,25 @@ function requestsOf(rows: SelectedRows, wanted: number): PageRequest[] {
     else requests.push({ rows, pages: [{ ...page, positions }] });
   }
   return requests;
+}
+
+/** Fetches and opens the pages that have wanted rows, in the order of the blocks. */
+export async function visitPages(store: MetricStore, blocks: readonly SelectedRows[], visit: PageVisit): Promise<void> {
+  const open = ({ rows, pages }: PageRequest) => rows.block.read(samplesPart, pages[0]!.start, pages.at(-1)!.end);
+  for (let first = 0; first < blocks.length; first += requestsAheadMax) {
+    const some = blocks.slice(first, first + requestsAheadMax);
+    await Promise.all(some.map(({ block }) => block.fetch(visit.needs)));
+    const visitors = new Map(some.map((rows) => [rows, visit.visitorOf(rows)]));
+    const requests = some.flatMap((rows) => requestsOf(rows, visit));
+    for (const { block } of some) block.release();
+    for await (const [{ rows, pages }, bytes] of readAhead(requests, { open, aheadMax: () => requestsAheadMax }))
+      for (const page of pages) {
+        const { start } = pages[0]!;
+        const opened = new OpenPage(rows.block, page, bytes.subarray(page.start - start, page.end - start));
+        for (const position of page.positions) visitors.get(rows)!(opened, position, visit.hoursOf(rows, position));
+        await store.slice.pause();
+      }
+  }
 }
 
 /** Reads the pages of one walk. */
@@ -59,33 +87,22 @@ export class PageReader {
   readonly needs = (part: string): boolean => part === pagesPart || this.#isUsedColumn(part);
   readonly #isUsedColumn = (part: string): boolean => isUsedColumn(this.#store, this.#walk.usedLabels, part);
 
-  async add({ firstHour, blocks }: SelectedDay, { from, to }: Piece): Promise<void> {
+  async add({ firstHour, blocks }: SelectedDay, { from, to }: Piece, limitsOf?: RowLimits): Promise<void> {
     let wanted = 0;
     for (let hour = from; hour < to; hour++) if (this.#hours.has(firstHour + hour)) wanted |= 1 << hour;
-    const used = blocks.filter(({ usedHours }) => usedHours & wanted);
-    const open = ({ rows, pages }: PageRequest) => rows.block.read(samplesPart, pages[0]!.start, pages.at(-1)!.end);
-    while (used.length > 0) {
-      const some = used.splice(0, requestsAheadMax);
-      await Promise.all(some.map(({ block }) => block.fetch(this.needs)));
-      const adders = new Map(some.map((rows) => [rows, this.#adderOf(rows, firstHour, wanted & rows.validHours)]));
-      const requests = some.flatMap((rows) => requestsOf(rows, wanted));
-      for (const { block } of some) block.release();
-      for await (const [{ rows, pages }, bytes] of readAhead(requests, { open, aheadMax: () => requestsAheadMax }))
-        for (const page of pages) {
-          const { start } = pages[0]!;
-          const opened = new OpenPage(rows.block, page, bytes.subarray(page.start - start, page.end - start));
-          for (const position of page.positions) adders.get(rows)!(opened, position);
-          await this.#store.slice.pause();
-        }
-    }
+    const hoursOf = (rows: SelectedRows, i: number): number =>
+      rows.hours[i]! & rows.validHours & wanted & (limitsOf?.(rows)?.[i] ?? -1);
+    const used = blocks.filter((rows) => rows.hours.some((_, i) => hoursOf(rows, i)));
+    const visitorOf = (rows: SelectedRows) => this.#adderOf(rows, firstHour);
+    await visitPages(this.#store, used, { needs: this.needs, hoursOf, visitorOf });
   }
 
   /** Returns a function that adds the selected row at a position. */
-  #adderOf({ block, rows, low, high, hours, firstCells }: SelectedRows, firstHour: number, wanted: number) {
+  #adderOf({ block, rows, low, high, hours, firstCells }: SelectedRows, firstHour: number) {
     const walk = this.#walk;
     const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.#isUsedColumn);
     const groups = new Int32Array(rows.length).fill(-1);
-    return (page: OpenPage, i: number): void => {
+    return (page: OpenPage, i: number, wanted: number): void => {
       if (groups[setOf[i]!]! < 0) groups[setOf[i]!] = walk.groupOf(labelsOf(rows[i]!));
       const series = walk.windows.seriesOf(low[i]!, high[i]!, groups[setOf[i]!]!);
       if (series < 0) return;

@@ -4,6 +4,7 @@ import { withCapacity } from '@signaldb/hash';
 import type { StoredSeries } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { hourMs } from '@signaldb/side-files/day-index';
+import { firstHourIn } from '../cell.ts';
 import { scales } from '../floats.ts';
 
 /** The lowest bits of a cell's flags are the position of its scale, or `unscaled`. */
@@ -139,6 +140,12 @@ export class SampleUnpacker {
     if (flags & hasStaleFlag) for (let i = from; i < to; i++) this.#stale[i] = bytes[this.#at++]!;
     if ((flags & scaleBits) === unscaled) this.#readFloats(bytes, from);
     else this.#readWholes(bytes, this.#values, from, 0, scales[flags & scaleBits]!);
+  }
+
+  /** Appends the `wanted` ones of consecutive cells. Both are masks of the hours from `dayMs` on. */
+  addCells(bytes: Uint8Array, hours: number, wanted: number, dayMs: number): void {
+    for (let left = hours, at = 0; left !== 0; left &= left - 1, at = endOfCell(bytes, at))
+      if (left & -left & wanted) this.add(bytes, at, dayMs + firstHourIn(left) * hourMs);
   }
 
   /** Returns the added samples, which are valid until the next `add`, and starts the next series. */
