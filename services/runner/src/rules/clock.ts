@@ -1,3 +1,5 @@
+import { onSettled } from '@signaldb/runtime/async';
+
 /** The time and the timers of rules. The simulation in tests/alerts supplies its own. */
 export interface Clock {
   /** The Unix time in milliseconds. */
@@ -17,9 +19,12 @@ export const systemClock: Clock = {
 /** Waits for a promise that never rejects, or for a time if that is shorter. */
 export function waitAtMost(clock: Clock, ms: number, promise: Promise<unknown>): Promise<void> {
   return new Promise((resolve) => {
-    const cancel = clock.after(ms, resolve);
-    void promise.then(() => {
+    const stopListening = onSettled(promise, () => {
       cancel();
+      resolve();
+    });
+    const cancel = clock.after(ms, () => {
+      stopListening();
       resolve();
     });
   });

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { aborted, backoffMs, orAborted, orAfter, pause, Semaphore, within } from './index.ts';
 
 const never = new Promise<never>(() => {});
@@ -44,4 +44,14 @@ it('tasks take turns in order, also after a failure, and a full queue rejects th
   const reasons = (await outcomes).map((outcome) => (outcome.status === 'rejected' ? outcome.reason.message : 'done'));
   expect(reasons).toEqual(['failed', 'failed', 'done', 'full']);
   expect(started).toEqual([0, 1, 2]);
+});
+
+it('repeated time limits leave one callback on a promise that stays pending', async () => {
+  const { promise, resolve } = Promise.withResolvers<string>();
+  const then = jest.spyOn(promise, 'then');
+  for (let i = 0; i < 5; i++) expect(await orAfter(promise, 0, 'late')).toBe('late');
+  expect(then).toHaveBeenCalledTimes(1);
+  const waiting = orAfter(promise, 60_000);
+  resolve('done');
+  expect([await waiting, await orAfter(promise, 60_000)]).toEqual(['done', 'done']);
 });

@@ -3,6 +3,7 @@ export { backoffMs, createBackoff } from './backoff.ts';
 export { disposable } from './disposable.ts';
 export { InFlight } from './in-flight.ts';
 export { KeyedMutex } from './keyed-mutex.ts';
+export { onSettled } from './on-settled.ts';
 export { pause } from './pause.ts';
 export { retry } from './retry.ts';
 export { Semaphore } from './semaphore.ts';

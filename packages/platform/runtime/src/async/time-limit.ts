@@ -1,15 +1,20 @@
+import { onSettled } from './on-settled.ts';
+
 /** Resolves with the result, or with `fallback` if the result takes longer than `ms` milliseconds. */
 export async function orAfter<T, const F = undefined>(
   result: T | Promise<T>,
   ms: number,
   fallback?: F,
 ): Promise<T | F> {
-  const late = Promise.withResolvers<F>();
-  const timer = setTimeout(() => late.resolve(fallback as F), Math.max(0, ms));
+  const work = Promise.resolve(result);
+  const { promise: isInTime, resolve } = Promise.withResolvers<boolean>();
+  const timer = setTimeout(() => resolve(false), Math.max(0, ms));
+  const stopListening = onSettled(work, () => resolve(true));
   try {
-    return await Promise.race([result, late.promise]);
+    return (await isInTime) ? await work : (fallback as F);
   } finally {
     clearTimeout(timer);
+    stopListening();
   }
 }
 
