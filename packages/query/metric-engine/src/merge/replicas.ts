@@ -188,5 +188,5 @@ export function mergeReplicas(copies: readonly StoredSeries[]): StoredSeries {
   }
   addOwnUntil(own.timesMs.length);
   baselines.length = merged.length;
-  return { ...merged.finish(), ...(hasBaselines && { baselines }) };
+  return hasBaselines ? { ...merged.finish(), baselines } : merged.finish();
 }

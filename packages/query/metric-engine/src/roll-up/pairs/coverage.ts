@@ -18,7 +18,7 @@ const [unitMs, unitsMax] = [10, 0xffff];
 const blocksAheadMax = 16;
 
 /** The parts of a block that show its gaps. */
-export const showsGaps = (part: string): boolean => part === 'last' || part === wholeHour.part;
+const showsGaps = (part: string): boolean => part === 'last' || part === wholeHour.part;
 
 const unitsOf = (ms: number): number => Math.max(0, Math.min(unitsMax, Math.floor(ms / unitMs)));
 

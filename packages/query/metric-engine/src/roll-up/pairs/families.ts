@@ -22,7 +22,7 @@ export interface Family {
 }
 
 /** A mask of a day's 24 hours, as one of the 26. */
-export function aroundOf(hours: number, day: number): number {
+function aroundOf(hours: number, day: number): number {
   if (day === 0) return hours << 1;
   return day < 0 ? hours >> 23 : (hours & 1) << 25;
 }
