@@ -111,7 +111,10 @@ function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
     commit.isAcknowledged ||= acknowledge(commit, 'object_storage');
     return (await table.commits.during(shares, () => appendOrDiscard(commit, cold))) ? cold : undefined;
   }
-  return retry(attempt, { when: (error) => error instanceof RepeatedWritesError });
+  table.commits.storing.add(shares);
+  return retry(attempt, { when: (error) => error instanceof RepeatedWritesError }).finally(() =>
+    table.commits.storing.delete(shares),
+  );
 }
 
 const runsOf = (shares: readonly Share[]): LoggedRun[] =>

@@ -20,6 +20,8 @@ export class CommitQueue {
   readonly #onChange: () => void;
   /** The commits whose outcome isn't known yet. */
   readonly #uncertain = new Set<readonly Share[]>();
+  /** The rows that are being committed, from the addition of their columns on. */
+  readonly storing = new Set<readonly Share[]>();
 
   /** @param onChange called when cuts were committed, set aside or discarded, and when the outcome of a commit is known */
   constructor(context: WriterContext, refusals: Refusals, onChange: () => void) {

@@ -60,6 +60,8 @@ export interface HarnessOptions {
   readonly controlPlaneAheadMs?: number;
   /** The write-ahead logs that the control plane knows. Default: none. */
   readonly logs?: ClusterState['logs'];
+  /** The other services that it knows. Default: none. */
+  readonly services?: ClusterState['services'];
   /** Whether writers treat the store as a remote one. */
   readonly hasCopies?: boolean;
 }
@@ -68,6 +70,7 @@ export async function openHarness({
   now,
   controlPlaneAheadMs = 0,
   logs = [],
+  services = [],
   hasCopies,
 }: HarnessOptions = {}): Promise<Harness> {
   resetTimeOfSpans();
@@ -93,7 +96,7 @@ export async function openHarness({
         dataDir,
         store: watched,
         catalog: own,
-        controlPlane: loneControlPlane(controlPlaneAheadMs, logs),
+        controlPlane: loneControlPlane(controlPlaneAheadMs, { logs, services }),
         logger: testLogger(),
         metrics: createMetrics(),
         readiness: createReadiness(),
@@ -150,13 +153,13 @@ const testLogger = (): Logger =>
   >[0]);
 
 /** A control plane that knows only the services that call it, and some write-ahead logs. */
-function loneControlPlane(aheadMs: number, logs: ClusterState['logs']): ControlPlane {
+function loneControlPlane(aheadMs: number, known: Partial<ClusterState>): ControlPlane {
   return {
     register: async (info: ServiceInfo) => ({ serviceId: info.serviceId || 'writer', epoch: 1, leaseMs: 60_000 }),
     heartbeat: async () => ({ timeMs: Date.now() + aheadMs }),
     unregister: async () => {},
     async *watch(signal?: AbortSignal) {
-      yield { ...emptyClusterState, revision: 1, logs };
+      yield { ...emptyClusterState, revision: 1, ...known };
       await new Promise((resolve) => signal?.addEventListener('abort', resolve, { once: true }));
     },
   } as unknown as ControlPlane;

@@ -2,11 +2,10 @@
 import type { CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import type { Long } from '../json.ts';
 import { createManifestReader, type ManifestReader } from '../manifests/manifest-cache.ts';
-import { droppedIds, hasDroppedValues } from '../metadata/column-history.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import { hasDefault, isOwnDataFile } from '../metadata/file-projection.ts';
 import { nameMappingProperty, tableNameMapping } from '../metadata/name-mapping.ts';
-import { retiredColumns, retiredColumnsProperty, retiredIdsProperty } from '../metadata/retired-columns.ts';
+import { joinRanges, retiredColumns, retiredColumnsProperty, retiredIds, retiredIdsProperty } from '../metadata/retired-columns.ts';
 import { currentSchema, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { formerNames } from '../metadata/unique-names.ts';
 import { type NestedField, walkFields } from '../schema/schema.ts';
@@ -97,10 +96,11 @@ function retirement(base: TableMetadata, columns: readonly NestedField[]): Commi
   const ids = new Set<number | undefined>(columns.map(({ id }) => id));
   const schema = { ...before, fields: before.fields.filter(({ id }) => !ids.has(id)) };
   const names = [...retiredColumns(base), ...columns.map(({ name, type }) => [name, type])];
+  const ranges = joinRanges([...retiredIds(base), ...columns.flatMap(idsOf).map((id) => [id, id] as const)]);
   const updates = {
     [nameMappingProperty]: JSON.stringify(tableNameMapping(base).filter((entry) => !ids.has(entry['field-id']))),
     [retiredColumnsProperty]: JSON.stringify(names.slice(-Math.max(namesKeptMax, columns.length))),
-    ...(!hasDroppedValues(base) && { [retiredIdsProperty]: droppedIds(base, schema).join() }),
+    [retiredIdsProperty]: ranges.map((range) => range.join('-')).join(),
   };
   return {
     requirements: [...sameColumns(base), ...snapshotRequirements(base, [])],

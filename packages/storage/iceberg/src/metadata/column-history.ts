@@ -1,7 +1,7 @@
 // What a table's metadata tells about dropped and renamed columns. Caches and side files know columns by name, so they
 // depend on this. The name mapping forgets a name that another column takes, and unused schemas are removed.
 import { type IcebergSchema, walkFields } from '../schema/schema.ts';
-import { retiredIdsProperty } from './retired-columns.ts';
+import { joinRanges, retiredIds } from './retired-columns.ts';
 import { currentSchema, type TableMetadata } from './table-metadata.ts';
 
 /** The number of commits that have renamed a field, or removed the only schemas that showed it. The catalog sets it. */
@@ -23,24 +23,21 @@ function renamedFields(schemas: readonly IcebergSchema[], current: IcebergSchema
     .map((field) => field.join(' '));
 }
 
-/** The ranges of field ids that the table has assigned, and that a schema lacks. */
-export function droppedIds(metadata: TableMetadata, schema: IcebergSchema = currentSchema(metadata)): string[] {
-  const ids = [...namesOf(schema).keys(), metadata['last-column-id'] + 1].sort((a, b) => a - b);
-  return ids.flatMap((id, i) => {
-    const first = (ids[i - 1] ?? 0) + 1;
+/** The ranges of field ids that the table has assigned, and that its schema lacks although they weren't retired. */
+function droppedIds(metadata: TableMetadata): string[] {
+  const kept = [...namesOf(currentSchema(metadata)).keys(), metadata['last-column-id'] + 1];
+  const ranges = joinRanges([...retiredIds(metadata), ...kept.map((id) => [id, id] as const)]);
+  return ranges.flatMap(([id], i) => {
+    const first = (ranges[i - 1]?.[1] ?? 0) + 1;
     return first < id ? [`${first}-${id - 1}`] : [];
   });
 }
-
-/** Whether a field was dropped in another way than by retiring it. */
-export const hasDroppedValues = (metadata: TableMetadata): boolean =>
-  droppedIds(metadata).join() !== (metadata.properties[retiredIdsProperty] ?? '');
 
 /** Strings that change when a field is dropped or renamed. There are none as long as fields were only added or retired. */
 export function columnChanges(metadata: TableMetadata): string[] {
   const renames = metadata.properties[renamesProperty];
   const renamed = renames === undefined ? renamedFields(metadata.schemas, currentSchema(metadata)) : [renames];
-  return [...(hasDroppedValues(metadata) ? droppedIds(metadata) : []), ...renamed];
+  return [...droppedIds(metadata), ...renamed];
 }
 
 /** A table after a commit, with the property that counts renames. */

@@ -5,8 +5,24 @@ import { currentSchema, type TableMetadata } from './table-metadata.ts';
 
 /** JSON: the name and the type of each column, oldest first. */
 export const retiredColumnsProperty = 'signaldb.retired-columns';
-/** The ranges of the field ids that the schema lacks, if all of them were retired. */
+/** The ranges of the retired field ids. */
 export const retiredIdsProperty = 'signaldb.retired-ids';
+
+type IdRange = readonly [first: number, last: number];
+
+/** Sorts ranges, and joins those that touch. */
+export function joinRanges(ranges: readonly IdRange[]): IdRange[] {
+  const joined: IdRange[] = [];
+  for (const [first, last] of ranges.toSorted(([a], [b]) => a - b)) {
+    const before = joined.at(-1);
+    if (before && first <= before[1] + 1) joined[joined.length - 1] = [before[0], Math.max(before[1], last)];
+    else joined.push([first, last]);
+  }
+  return joined;
+}
+
+export const retiredIds = ({ properties }: TableMetadata): IdRange[] =>
+  Array.from(properties[retiredIdsProperty]?.matchAll(/(\d+)-(\d+)/g) ?? [], ([, from, to]) => [+from!, +to!]);
 
 const known = new WeakMap<TableMetadata, ReadonlyMap<string, IcebergType>>();
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { type Catalog, currentSchema, retiredColumns, UnfilledColumns } from '@signaldb/iceberg';
+import { type Catalog, columnRevisionOf, currentSchema, retiredColumns, UnfilledColumns } from '@signaldb/iceberg';
 import { openStream, spansOf } from '../../testing/acceptor.ts';
 import { type Harness, openHarness } from '../../testing/harness.ts';
 
@@ -86,3 +86,64 @@ it.each(['add-schema', 'add-snapshot'])(
     expect(await attributes()).toEqual(['span.k string']);
   },
 );
+
+/** Gives the table the column `span.k`, which no file fills. Then one key takes the last room, and another gets none. */
+async function crowd(catalog?: Catalog) {
+  const { client, writer } = await harness.start({ attributeColumnsMax: 3 }, catalog && { catalog });
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
+  const commit = (lsn: number, values: Record<string, object>) => {
+    stream.send(withKeys(lsn, values));
+    stream.through(lsn);
+    return stream.acknowledged(lsn);
+  };
+  await commit(1, { first: text });
+  await change((fields, id) => [...fields, { id, name: 'span.k', type: 'string', required: false }]);
+  await commit(2, { first: text });
+  return { writer, commit };
+}
+
+async function change(fieldsOf: (fields: readonly object[], nextId: number) => object[]) {
+  const metadata = await load();
+  const schema = { type: 'struct', fields: fieldsOf(currentSchema(metadata).fields, metadata['last-column-id'] + 1) };
+  const updates = [
+    { action: 'add-schema', schema },
+    { action: 'set-current-schema', 'schema-id': -1 },
+  ];
+  await harness.catalog.commitTable('default', 'traces', { requirements: [], updates } as never);
+}
+
+it('keeps the columns that its own running commit has added', async () => {
+  const { writer, commit } = await crowd();
+  const { put } = harness.store;
+  let round: Promise<void> | undefined;
+  harness.store.put = async (key, ...rest) => {
+    if (key.endsWith('.parquet') && !round) {
+      round = writer.maintain();
+      await round;
+    }
+    return put(key, ...rest);
+  };
+  await commit(3, { second: text, third: text });
+  expect([...retiredColumns(await load()).keys()]).toEqual(['span.k']);
+  expect(await attributes()).toContain('span.second string');
+});
+
+it('retires nothing while a writer of 0.6 runs', async () => {
+  await harness.close();
+  const metadata = { maintenance: 'round-robin' };
+  harness = await openHarness({ services: [{ serviceId: 'old', type: 'writer', role: 'writer', healthy: true, metadata } as never] });
+  const { writer, commit } = await crowd();
+  await commit(3, { second: text, third: text });
+  await writer.maintain();
+  expect(await attributes()).toContain('span.k string');
+});
+
+it("leaves the table's revision as it is, also after another engine has dropped a column", async () => {
+  const { writer, commit } = await crowd();
+  await commit(3, { second: text, third: text });
+  await change((fields) => fields.filter((field) => (field as { name: string }).name !== 'span.first'));
+  const revision = columnRevisionOf(await load());
+  await writer.maintain();
+  expect([revision === '', [...retiredColumns(await load()).keys()]]).toEqual([false, ['span.k']]);
+  expect(columnRevisionOf(await load())).toBe(revision);
+});

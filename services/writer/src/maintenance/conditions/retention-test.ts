@@ -41,16 +41,19 @@ function jsonSql(predicate: Predicate, json: string): string {
 /**
  * A predicate is unknown (NULL) if the row's value was guessed, can't be converted, or is one of several. If the table
  * has no such column, it is also unknown for rows without the attribute, because the name may be misspelt.
+ * @param retired the names of columns that were retired, and so count as null
  */
-export function sqlOf(predicate: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>): string {
+export function sqlOf(predicate: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>, retired?: Pick<ReadonlySet<string>, 'has'>): string {
   const { column, kind } = predicate;
   const type = schema.fields.find(({ name }) => name === column)?.type;
-  const columnKind = icebergKinds[String(type)];
+  const isRetired = type === undefined && retired?.has(column) === true;
+  const isKnown = type !== undefined || isRetired;
+  const columnKind = isRetired ? kind : icebergKinds[String(type)];
   const stored = type === undefined ? 'NULL' : quoteIdentifier(column);
-  if (type === undefined) problems.add(`it has no column ${column}, so only rows with this attribute are tested`);
+  if (!isKnown) problems.add(`it has no column ${column}, so only rows with this attribute are tested`);
   else if (kind !== undefined && kind !== columnKind)
     problems.add(`its column ${column} doesn't hold ${kind}s, so only values that can be converted are tested`);
-  let sql = (type !== undefined && valueSql(predicate, stored, columnKind)) || unknown;
+  let sql = (isKnown && valueSql(predicate, stored, columnKind)) || unknown;
   const prefix = attributePrefixOf(column, table);
   if (prefix !== undefined) {
     const key = quoteLiteral(column.slice(prefix.length + 1));

@@ -163,6 +163,16 @@ it('tests an attribute for which the table has no room', async () => {
   expect(await keptAfter(4, started)).toBe('no without');
 });
 
+it('tests a retired column as one without values', async () => {
+  const retention = "*=7d, */logs=1y where log.audit IS NOT DISTINCT FROM 'yes'";
+  const started = await harness.start({ ...still, retention });
+  await write(started, 'logs');
+  expect(await keptAfter(8, started)).toBe(all);
+  const updates = { 'signaldb.retired-columns': '[["log.audit","string"]]' };
+  await harness.catalog.commitTable('default', 'logs', { requirements: [], updates: [{ action: 'set-properties', updates }] });
+  expect(await keptAfter(8, await harness.start({ ...still, retention }))).toBe('');
+});
+
 const [text, integer] = [(stringValue: string) => ({ stringValue }), (intValue: number) => ({ intValue })];
 
 it.each<[string, object[][], string]>([

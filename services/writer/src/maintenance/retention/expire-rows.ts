@@ -2,7 +2,7 @@
 import { hash, randomUUID } from 'node:crypto';
 import {
   changeTable,
-  currentSchema,
+  currentSchema, retiredColumns,
   type DataFile,
   FilesChangedError,
   type PlannedFile,
@@ -81,7 +81,7 @@ export async function expireRows(
   if (!signal || holdOf(metadata.properties, context.now())) return result;
   const problems = new Set<string>();
   const ages = agesOf(parseRetentionRules(context.config.retention), { tenant, name, isSignal: true });
-  const stages = stagesOf(ages, (predicate) => sqlOf(predicate, currentSchema(metadata), signal, problems));
+  const stages = stagesOf(ages, (predicate) => sqlOf(predicate, currentSchema(metadata), signal, problems, retiredColumns(metadata)));
   if (stages.length === 0) return result;
   const [nowMs, endMs] = [context.now(), performance.now() + msMax];
   const digest = hash('sha256', JSON.stringify(stages), 'base64url').slice(0, 16);

@@ -25,6 +25,10 @@ export function maintainerOf(
   return rendezvous(tenant, [...left], idOf);
 }
 
+/** Whether no writer has version 0.6, which neither divides hours nor notices that a column is retired during its commit. */
+export const areUpgraded = (writers: readonly ServiceEntry[]): boolean =>
+  writers.every(({ metadata }) => metadata.maintained_hours === maintainerMetadata.maintained_hours);
+
 /** Of the hours of a large table, a writer has each `count`th. Merged days go round in the same way. */
 export interface Turn {
   readonly place: number;
@@ -33,10 +37,9 @@ export interface Turn {
 
 /** Which hours of a table a writer compacts and rolls up. Undefined if one writer does all of them. */
 export function turnOf(writers: readonly ServiceEntry[], serviceId: string, table: string): Turn | undefined {
-  const isAgreed = writers.every(({ metadata }) => metadata.maintained_hours === maintainerMetadata.maintained_hours);
   const ids = writers.map((writer) => writer.serviceId).sort();
   const [own, offset] = [ids.indexOf(serviceId), largeTables.indexOf(table)];
-  if (!isAgreed || ids.length < 2 || own < 0 || offset < 0) return undefined;
+  if (!areUpgraded(writers) || ids.length < 2 || own < 0 || offset < 0) return undefined;
   // The offset gives the tables' current hours to different writers.
   return { place: (own + offset) % ids.length, count: ids.length };
 }
