@@ -5,6 +5,7 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { LoneSeries } from './lone-series.ts';
 import { mergeFamilies, type Part } from './merge/merge-family.ts';
 import { type BatchPlan, planSelection } from './plan-selection.ts';
+import { selectPacked } from './roll-up/samples/select-packed.ts';
 import { withoutEmptyHours } from './roll-up/selected-days.ts';
 import { walkHours } from './roll-up/walk.ts';
 import { type Batch, divide } from './select/batches.ts';
@@ -150,7 +151,7 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
   reader.release();
 }
 
-async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
+async function* selectFiles(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
   let shares: (Share | undefined)[] = [undefined];
   while (shares.length > 0) {
     const share = shares[0];
@@ -174,6 +175,15 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     if (batched) yield* readBatches(store, selection, batched);
   }
 }
+
+async function* selectRolledUp(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
+  const withAllLabels = { ...store, usedLabels: undefined };
+  const packed = await selectPacked(store, selection, (own) => selectFiles(withAllLabels, own));
+  yield* packed ?? selectFiles(store, selection);
+}
+
+const select = (store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> =>
+  (store.rollUps ? selectRolledUp : selectFiles)(store, selection);
 
 /** The series of a store, for one PromQL query. */
 export const seriesSourceOf = (store: MetricStore): SeriesSource => ({

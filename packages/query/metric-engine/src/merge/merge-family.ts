@@ -1,6 +1,7 @@
 // Merges the streams of families into series, in three steps: the parts of each replica's copy, the replicas of each
 // series, and the series of processes that replace each other.
 import { type Labels, labelValue, type StoredSeries } from '@signaldb/promql';
+import type { Metric } from '../rows/metric.ts';
 import type { FoundStream } from '../select/found-series.ts';
 import { mergeParts, orderOf } from './merge-samples.ts';
 import { mergeReplicas } from './replicas.ts';
@@ -9,7 +10,9 @@ import { alternates } from './start-times.ts';
 
 /** The sorted samples that one stream has of a series. */
 export interface Part {
-  readonly stream: FoundStream;
+  readonly stream: Omit<FoundStream, 'selected'> & {
+    readonly selected: { readonly metric: Pick<Metric, 'isVerbatim' | 'isDelta'> };
+  };
   readonly series: StoredSeries;
 }
 

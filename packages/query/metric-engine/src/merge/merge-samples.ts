@@ -1,6 +1,8 @@
 // Sorts the samples of a series by time, and leaves one for each millisecond. Deltas of the same time are added up. Of
 // other samples the greatest counts, so that the choice doesn't depend on the order of files.
 import { addHistograms, type Histogram, type StoredSeries } from '@signaldb/promql';
+import { countUpTo } from '@signaldb/query-kit';
+import type { Times } from '../select/head-request.ts';
 
 /** The positions of times in ascending order. Insertion sort is tried first: most series have only a few late samples. */
 export function orderOf(timesMs: Float64Array): Uint32Array {
@@ -48,10 +50,15 @@ export class SampleList implements StoredSeries {
 
   /** Copies the samples from `start` to `end - 1` of a series to the end. */
   append(from: StoredSeries, start: number, end: number): void {
-    if (from.histograms || from.stale || from.deltaStartsMs) for (let i = start; i < end; i++) this.copy(from, i);
+    const { stale, deltaStartsMs } = from;
+    if (from.histograms) for (let i = start; i < end; i++) this.copy(from, i);
     else {
+      if (stale) this.stale ??= new Uint8Array(this.values.length);
+      if (deltaStartsMs) this.deltaStartsMs ??= new Float64Array(this.values.length).fill(NaN);
       this.timesMs.set(from.timesMs.subarray(start, end), this.length);
       this.values.set(from.values.subarray(start, end), this.length);
+      if (stale) this.stale!.set(stale.subarray(start, end), this.length);
+      if (deltaStartsMs) this.deltaStartsMs!.set(deltaStartsMs.subarray(start, end), this.length);
       this.length += end - start;
     }
   }
@@ -66,6 +73,32 @@ export class SampleList implements StoredSeries {
       deltaStartsMs: this.deltaStartsMs?.subarray(0, this.length),
     };
   }
+}
+
+/** The samples of a series within some times, as views into its arrays. */
+export function samplesWithin(series: StoredSeries, { startMs, endMs }: Times): StoredSeries {
+  const [from, to] = [countUpTo(series.timesMs, startMs - 1), countUpTo(series.timesMs, endMs)];
+  return {
+    labels: series.labels,
+    timesMs: series.timesMs.subarray(from, to),
+    values: series.values.subarray(from, to),
+    histograms: series.histograms?.slice(from, to),
+    stale: series.stale?.subarray(from, to),
+    deltaStartsMs: series.deltaStartsMs?.subarray(from, to),
+    baselines: series.baselines?.slice(from, to),
+  };
+}
+
+/** Joins pieces of a series that follow each other in time. */
+export function joinSeries(labels: StoredSeries['labels'], pieces: readonly StoredSeries[]): StoredSeries {
+  const list = new SampleList(
+    labels,
+    pieces.reduce((sum, { values }) => sum + values.length, 0),
+  );
+  for (const piece of pieces) list.append(piece, 0, piece.values.length);
+  if (!pieces.some(({ baselines }) => baselines)) return list.finish();
+  const [first, ...others] = pieces.map(({ baselines, values }) => baselines ?? new Array(values.length));
+  return { ...list.finish(), baselines: first!.concat(...others) };
 }
 
 /** Of samples with the same time, those of the highest rank count. */

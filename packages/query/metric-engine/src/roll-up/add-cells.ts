@@ -76,15 +76,15 @@ export class CellReader {
     const open = ({ block }: SelectedRows) => block.fetch(this.needs);
     const join = this.#windows.use === 'change' ? planJoin(this.#windows, firstHour * hourMs, piece, plans) : undefined;
     for await (const [rows] of readAhead(used, { open, aheadMax: () => blocksAheadMax })) {
-      this.#addRows(rows, planned & rows.validHours, plans, join, limitsOf?.(rows));
+      this.#addRows(rows, planned, plans, join, limitsOf?.(rows));
       rows.block.release();
       await this.#store.slice.pause();
     }
   }
 
   #addRows(
-    { block, rows, low, high, hours, firstCells }: SelectedRows,
-    wanted: number,
+    { block, rows, low, high, hours, validHours, firstCells }: SelectedRows,
+    planned: number,
     plans: readonly (HourPlan | undefined)[],
     join: Join | undefined,
     limits: ReturnType<RowLimits>,
@@ -96,7 +96,8 @@ export class CellReader {
     const groups = new Int32Array(rows.length).fill(-1);
     const decoder = new CellDecoder(block, (part) => this.#parts.has(part), cells);
     for (let i = 0, endOfChunk = 0, firstOfChunk = 0; i < rows.length; i++) {
-      const own = wanted & (limits?.[i] ?? -1);
+      const allowed = planned & (limits?.[i] ?? -1);
+      const own = allowed & validHours;
       if ((hours[i]! & own) === 0) continue;
       if (i >= endOfChunk) {
         firstOfChunk = firstCells[i]!;
@@ -110,7 +111,7 @@ export class CellReader {
       const cell = firstCells[i]! - firstOfChunk;
       const allFlags = flagsOfRow(hours[i]!, own, cell);
       if (join && !(allFlags & startsWithSample))
-        joinRow(own === wanted ? join : openJoin!, series, group, hours[i]!, own, cell);
+        joinRow(allowed === planned ? join : openJoin!, series, group, hours[i]!, own, cell);
       else this.#addRow(series, hours[i]!, own, cell, plans);
       if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
     }

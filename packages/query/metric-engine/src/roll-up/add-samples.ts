@@ -1,43 +1,15 @@
 // Adds the raw samples of some times to the windows of a walk, in pieces whose series fit into memory.
-import { isBoundName, type Labels, plainBound, type SeriesSource, type Walk } from '@signaldb/promql';
+import type { SeriesSource, Walk } from '@signaldb/promql';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { contextMs } from '../merge/times.ts';
 import type { Times } from '../select/point-groups.ts';
-import { hashLabel } from '../series-index/hashes.ts';
+import { SeriesHasher } from './series-hasher.ts';
 
 /** A piece should have about this many samples. More need batches that read the same pages again. */
 const pieceSamples = 8_000_000;
 const firstPieceHours = 6;
 const growthMax = 4;
-
-/** Computes the hash by which segments know a series. Neighbouring series share most labels. */
-class SeriesHasher {
-  low = 0;
-  high = 0;
-  #previous: Labels = [];
-  #hashes = new Int32Array(0);
-
-  take(labels: Labels): void {
-    if (labels.length > this.#hashes.length) {
-      this.#hashes = new Int32Array(labels.length);
-      this.#previous = [];
-    }
-    this.low = this.high = 0;
-    for (let i = 0, hasBound = false; i < labels.length; i += 2) {
-      const name = labels[i]!;
-      // As in `hashPlainBound`, only the first bound is respelled.
-      if (isBoundName(name))
-        hashLabel(name, hasBound ? labels[i + 1]! : plainBound(labels[i + 1]!), this.#hashes, i / 2);
-      else if (name !== this.#previous[i] || labels[i + 1] !== this.#previous[i + 1])
-        hashLabel(name, labels[i + 1]!, this.#hashes, i / 2);
-      hasBound ||= isBoundName(name);
-      this.low = (this.low + this.#hashes[i]!) | 0;
-      this.high = (this.high + this.#hashes[i + 1]!) | 0;
-    }
-    this.#previous = labels;
-  }
-}
 
 /** Reads the samples of one walk. */
 export class SampleReader {

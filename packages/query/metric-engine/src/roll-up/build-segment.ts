@@ -4,6 +4,7 @@ import { blockingReader } from '@signaldb/parquet/thread';
 import type { StoredSeries } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { hourMs } from '@signaldb/side-files/day-index';
+import type { Metric } from '../rows/metric.ts';
 import { hashPlainBound } from '../select/bound-hashes.ts';
 import type { PointGroup } from '../select/point-groups.ts';
 import { timesSection } from '../select/stream-samples.ts';
@@ -13,8 +14,8 @@ import { StreamOutputs } from '../stream-outputs.ts';
 import { createCells, endMsField, firstHourIn, flagsField, mixesSenders, writeCell } from './cell.ts';
 import { compareRows, mergeSegments } from './merge-segments.ts';
 import { endOfCell, SamplePacker } from './samples/packed-samples.ts';
-import { floatKind, nameColumn, otherKind, pointPrefix, resourcePrefix, targetKind } from './segment.ts';
-import { hasCells, type WholeStream, wholeStreams } from './whole-streams.ts';
+import { deltaKind, floatKind, nameColumn, otherKind, pointPrefix, resourcePrefix, targetKind } from './segment.ts';
+import { isPacked, type WholeStream, wholeStreams } from './whole-streams.ts';
 import { SegmentWriter, type SeriesRow } from './write-segment.ts';
 
 /** Where a segment is written, and the hours of all its rows. */
@@ -30,6 +31,11 @@ const mergedRunsMax = 32;
 const sortedSampleBytesMax = 24 << 20;
 /** After the name, rows are sorted by these labels. Most selectors have one of them. */
 const sortLabels = ['job', 'namespace', 'k8s_namespace_name', 'instance'];
+
+function kindOf(metric: Metric): number {
+  if (isPacked(metric)) return metric.isDelta ? deltaKind : floatKind;
+  return metric.kind === 'target' ? targetKind : otherKind;
+}
 
 /** Returns a function that gives the rows of a stream, one for each output. */
 function rowsIn(index: GroupIndex): (whole: WholeStream) => SeriesRow[] {
@@ -65,13 +71,15 @@ function rowsIn(index: GroupIndex): (whole: WholeStream) => SeriesRow[] {
     const variant = metric.isVerbatim
       ? `${hash[0]} ${isRespelled}`
       : `${index.setHashes[2 * resources[stream]!]} ${hash[0]} ${(source.hashOf(stream, 0) - hashes[0]!) | 0}`;
+    const kind = kindOf(metric);
     return outputs.map(({ name, bound, hash: own }) => ({
-      key: keyOf(name, sortValues, variant),
+      // Earlier releases pack no deltas. A merge must not join their rows with these.
+      key: keyOf(name, sortValues, kind === deltaKind ? `${variant} packed` : variant),
       low: (hashes[0]! + own[0]!) >>> 0,
       high: (hashes[1]! + own[1]!) >>> 0,
       siblingsLow: mayHaveSiblings(metric) ? (hashes[2]! + hash[0]!) >>> 0 : 0,
       siblingsHigh: mayHaveSiblings(metric) ? (hashes[3]! + hash[1]!) >>> 0 : 0,
-      kind: metric.kind === 'target' ? targetKind : hasCells(metric) ? floatKind : otherKind,
+      kind,
       metric: metric.name,
       labels:
         bound === '' ? [...labels, nameColumn, name] : [...labels, nameColumn, name, pointPrefix + boundLabel, bound],
@@ -107,7 +115,7 @@ class CellSorter {
       const hour = Math.floor(timesMs[next]! / hourMs);
       hours |= 1 << (hour - this.#target.baseHour);
       next = countUpTo(timesMs, (hour + 1) * hourMs - 1);
-      if (floats) writeCell(this.#cells, this.#count, floats, hour * hourMs);
+      if (floats && row.kind === floatKind) writeCell(this.#cells, this.#count, floats, hour * hourMs);
       this.#samples.add(floats, hour * hourMs, isMixed);
       if (isMixed) this.#cells[flagsField]![this.#count]! |= mixesSenders;
       this.#cells[endMsField]![this.#count] = timesMs[next - 1]! - hour * hourMs;
@@ -172,7 +180,7 @@ export async function buildSegment(groups: readonly PointGroup[], target: Segmen
       for (const whole of streams) {
         const series: StoredSeries[] = [];
         isMixed = false;
-        if (hasCells(whole.selected.metric)) outputs.add(whole.samples, () => [], series);
+        if (isPacked(whole.selected.metric)) outputs.add(whole.samples, () => [], series);
         const timesMs = series[0]?.timesMs ?? timesOf(whole, numbers);
         for (const [i, row] of rowsOf(whole).entries()) sorter.add(row, timesMs, series[i], isMixed);
       }

@@ -110,6 +110,9 @@ export function countHours(hours: number): number {
   return Math.imul((nibbles + (nibbles >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
+/** All hours from the first to the last of a mask. */
+export const spanOf = (hours: number): number => hours && 2 ** (32 - Math.clz32(hours)) - (hours & -hours);
+
 /** Has bit `i` if the hour `baseHour + i` is listed. */
 export const maskOf = (hours: readonly number[], baseHour: number): number =>
   hours.reduce((mask, hour) => mask | (1 << (hour - baseHour)), 0);

@@ -67,7 +67,7 @@ async function compare(query: string, stepMinutes: number, store = storeWith()):
         `${textOf(labels)} ${timesMs} ${Array.from(values, (value) => value.toPrecision(10))}`,
     );
   }
-  const expected = await evaluate({ select: seriesSourceOf(storeWith()).select });
+  const expected = await evaluate({ select: seriesSourceOf({ ...storeWith(), rollUps: undefined }).select });
   expect(expected).not.toEqual([]);
   expect(await evaluate(seriesSourceOf(store))).toEqual(expected);
   return Array.from(store.listedHours, (hour) => hour - t0 / hourMs).sort();

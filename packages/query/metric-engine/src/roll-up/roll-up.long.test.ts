@@ -43,6 +43,13 @@ function pointsOf(fromHour: number, toHour: number, attributes: Record<string, s
   return points;
 }
 
+/** Most deltas start at the previous point. Others repeat the start of their process, have none, or start later. */
+const deltasOf = (points: TestPoint[]): TestPoint[] =>
+  points.map((point, i) => {
+    const previousMs = points[i - 1]?.timeMs ?? t0;
+    return { ...point, startMs: random.pick([previousMs, previousMs, previousMs, t0, 0, point.timeMs - 7]) };
+  });
+
 beforeAll(async () => {
   type Kind = Parameters<typeof otlpMetric>[0];
   const sent = (kind: Kind, name: string, points: TestPoint[]) => ({
@@ -82,7 +89,14 @@ beforeAll(async () => {
     exported('gauge', 'g', '2', pointsOf(5, 10)),
     exported('histogram', 'h', '1', pointsOf(2, 5)),
     exported('histogram', 'h', '3', pointsOf(5, 7, { zone: 'own' })),
-    exported('deltaCounter', 'd', '2', pointsOf(7, 9)),
+    // Two processes report at once, and then the counter becomes cumulative.
+    exported('deltaCounter', 'd', '2', deltasOf(pointsOf(0, 7))),
+    exported('deltaCounter', 'd', '3', deltasOf(pointsOf(4.5, 6))),
+    exported('counter', 'd', '2', pointsOf(7, 9)),
+    exported('deltaCounter', 'd', '2', deltasOf(pointsOf(0, 10, { pod: 'steady' }))),
+    // A float becomes a native histogram.
+    exported('gauge', 'native', '1', pointsOf(0, 9)),
+    exported('exponential', 'native', '1', pointsOf(9, 10)),
     sent('counter', 'x', pointsOf(4.999, 7, { pod: 'midnight' })),
     // NaN ends one hour, and is all that another has. In `x`, it would hide the other values of a sum.
     sent(
@@ -110,7 +124,10 @@ beforeAll(async () => {
 const hourly = { startMs: t0, endMs: t0 + 11 * hourMs, stepMs: hourMs };
 const unaligned = { startMs: t0 + 9.25 * hourMs, endMs: t0 + 9.25 * hourMs, stepMs: 1 };
 
-async function expectSame(source: SeriesSource, query: string, range = hourly): Promise<void> {
+/** Compares a walk and a selection from segments with a selection from files. */
+async function expectSame(store: MetricStore | MetricStore[], query: string, range = hourly): Promise<void> {
+  const sourceWith = (options: object) =>
+    sourceOfTenants(new Map([store].flat().map((one, i) => [`tenant-${i}`, { ...one, ...options }])));
   const evaluate = async (from: SeriesSource) => {
     const result = await withOneSpelling(from, (own) => rangeQuery(query, range, { source: own }));
     const series = 'series' in result ? result.series : [];
@@ -122,9 +139,12 @@ async function expectSame(source: SeriesSource, query: string, range = hourly): 
       values: series.flatMap(({ values }) => [...values]),
     };
   };
-  const [actual, raw] = [await evaluate(source), await evaluate({ select: source.select })];
-  const values = actual.values.map((value, i) => (Math.abs(value - raw.values[i]!) < 1e-12 ? raw.values[i] : value));
-  expect({ ...actual, values }).toEqual(raw);
+  const raw = await evaluate({ select: sourceWith({ rollUps: undefined }).select });
+  for (const source of [sourceWith({}), { select: sourceWith({}).select }]) {
+    const actual = await evaluate(source);
+    const values = actual.values.map((value, i) => (Math.abs(value - raw.values[i]!) < 1e-12 ? raw.values[i] : value));
+    expect({ ...actual, values }).toEqual(raw);
+  }
 }
 
 const storeWith = (options: Parameters<typeof rolledUpStore>[2] = {}) =>
@@ -144,7 +164,7 @@ describe('PromQL', () => {
     const result = await rangeQuery(query, hourly, { source: seriesSourceOf(store) });
     expect('series' in result && result.series.length).toBeGreaterThan(0);
     expect([...store.listedHours]).toEqual([]);
-    for (const name of ['x', 'pair', 'with_nan']) await expectSame(seriesSourceOf(store), template.replace('X', name));
+    for (const name of ['x', 'pair', 'with_nan']) await expectSame(store, template.replace('X', name));
   });
 
   it.each([
@@ -154,7 +174,7 @@ describe('PromQL', () => {
   ])('gives the results of the samples from %d ms on, every %d hours', async (fromMs, stepHours) => {
     const range = { startMs: t0 + fromMs, endMs: t0 + 24 * hourMs, stepMs: stepHours * hourMs };
     for (const query of ['x', 'rate(x[5m])', 'rate(x[12h30s])'])
-      await expectSame(seriesSourceOf(storeWith()), query, range);
+      await expectSame(storeWith(), query, range);
   });
 
   it.each([
@@ -167,7 +187,7 @@ describe('PromQL', () => {
       await rangeQuery(template.replace('X', 'x'), range, { source: seriesSourceOf(store) });
       expect([...store.listedHours]).toEqual([]);
       for (const name of ['x', 'pair', 'with_nan'])
-        await expectSame(seriesSourceOf(store), template.replace('X', name), range);
+        await expectSame(store, template.replace('X', name), range);
     }
   });
 
@@ -183,24 +203,47 @@ describe('PromQL', () => {
     expect([...store.readHours]).toEqual([hours[2], hours[7]]);
   });
 
-  it('skips the hours without the selected series for other functions', async () => {
-    const store = storeWith();
+  it.each([
+    ...['changes(X[20m])', 'quantile_over_time(0.9, X[3h])', 'predict_linear(X[1h], 60)', 'timestamp(X)', 'resets(X[1d])'],
+    ...['increase(X[1d])', 'rate(X[1m] anchored)', 'sum by (pod) (deriv(X[9m]))'],
+  ])('takes %s from pages alone, also in small batches', async (template) => {
+    const range = { ...hourly, stepMs: 600_000 };
+    for (const name of ['x', 'pair', 'g', 'd_total', 'h_bucket', 'spelled', 'mixed']) {
+      const [store, query] = [storeWith({ samplesMax: 4000 }), template.replace('X', name)];
+      await rangeQuery(query, range, { source: { select: seriesSourceOf(store).select } });
+      expect([query, ...store.listedHours]).toEqual([query]);
+      await expectSame(store, query, range);
+    }
+  });
+
+  it.each(['rate(X[5m])', 'rate(X[1m])', 'sum(rate(X[1h15s]))', 'increase(X[2h])', 'irate(X[4m])', 'X'])(
+    'takes %s of deltas from pages, and only the times around an outdated hour from files',
+    async (template) => {
+      const [store, query] = [storeWith({ rawHours: [hours[5]!] }), template.replace('X', 'd_total')];
+      await rangeQuery(query, hourly, { source: seriesSourceOf(store) });
+      expect([...store.listedHours].sort()).toEqual(hours.slice(4, 7));
+      for (const stepMs of [hourMs, 50_000]) await expectSame(store, query, { ...hourly, stepMs });
+    },
+  );
+
+  it('reads files alone if the samples of outdated hours are too many to hold', async () => {
+    const store = storeWith({ rawHours: hours.slice(8), samplesMax: 600 });
+    await rangeQuery('changes(native[1h])', hourly, { source: seriesSourceOf({ ...store, samplesMax: 1e6 }) });
+    expect([...store.listedHours].sort()).toEqual(hours.slice(7));
+    await expectSame(store, 'changes(h_bucket[1h] offset -9h)');
+    await expectSame(store, 'changes(x{pod="steady"}[1h])');
+  });
+
+  it('skips the hours without the selected series if it reads files', async () => {
+    const store = storeWith({ usesStartTimes: true });
     const evaluate = (own: MetricStore) =>
       rangeQuery('changes(x{pod="early"}[2d])', unaligned, { source: seriesSourceOf(own) });
-    expect(await evaluate(store)).toEqual(await evaluate(storeOf([...byHour.values()].flat())));
+    expect(await evaluate(store)).toEqual(await evaluate(storeOf([...byHour.values()].flat(), { usesStartTimes: true })));
     expect([...store.listedHours]).toEqual(hours.slice(0, 2));
   });
 
   it('keeps the series of tenants apart', () =>
-    expectSame(
-      sourceOfTenants(
-        new Map([
-          ['a', storeOf([...byHour.values()].flat())],
-          ['b', storeWith()],
-        ]),
-      ),
-      'sum by (__tenant_id__) (rate(x[2h]))',
-    ));
+    expectSame([storeOf([...byHour.values()].flat()), storeWith()], 'sum by (__tenant_id__) (rate(x[2h]))'));
 });
 
 describe.each<[string, Parameters<typeof storeWith>[0]]>([
@@ -211,7 +254,7 @@ describe.each<[string, Parameters<typeof storeWith>[0]]>([
   ['a team', { policy: policyOf(['{__name__="h"}', '{signaldb_team="blue"}']), replicaLabels: ['signaldb_team'] }],
 ])('with %s', (_, options) => {
   it('gives the results of the samples', async () => {
-    const source = seriesSourceOf(storeWith(options));
+    const store = storeWith(options);
     for (const selector of [
       'x',
       'pair',
@@ -222,14 +265,15 @@ describe.each<[string, Parameters<typeof storeWith>[0]]>([
       'h_bucket{le="1.0"}',
       'h_sum{zone=~"own|z1"}',
       'd_total',
+      'native',
       'target_info',
     ]) {
-      await expectSame(source, selector);
-      await expectSame(source, selector, { ...hourly, stepMs: 200_000 });
-      await expectSame(source, `sum by (le, zone) (increase(${selector}[8h]))`, unaligned);
+      await expectSame(store, selector);
+      await expectSame(store, selector, { ...hourly, stepMs: 200_000 });
+      await expectSame(store, `sum by (le, zone) (increase(${selector}[8h]))`, unaligned);
     }
     for (const query of ['rate(x[2h7m])', 'max_over_time(x[5m])'])
-      await expectSame(source, query, { ...hourly, stepMs: 3 * hourMs });
+      await expectSame(store, query, { ...hourly, stepMs: 3 * hourMs });
   });
 
   it.each([

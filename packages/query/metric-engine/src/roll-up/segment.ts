@@ -23,8 +23,8 @@ export const nameColumn = `${pointPrefix}__name__`;
 export const labelOfColumn = (part: string): string | undefined =>
   part.includes('.') ? part.slice(part.indexOf('.') + 1) : undefined;
 
-/** In the array `kinds`. Only the cells of floats describe samples. */
-export const [floatKind, targetKind, otherKind] = [0, 1, 2];
+/** In the array `kinds`. Only the cells of floats describe samples. Pages have those of floats and deltas. */
+export const [floatKind, targetKind, otherKind, deltaKind] = [0, 1, 2, 3];
 
 export interface Directory {
   /** The names of the blocks' parts. */

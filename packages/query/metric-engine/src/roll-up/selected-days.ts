@@ -6,7 +6,7 @@ import type { Part } from '@signaldb/side-files/summary';
 import type { MetricStore, StoredSegment, Times } from '../select/point-groups.ts';
 import { hashLabel } from '../series-index/hashes.ts';
 import { countHours, maskOf } from './cell.ts';
-import { type Block, floatKind, labelOfColumn, pointPrefix } from './segment.ts';
+import { type Block, deltaKind, floatKind, labelOfColumn, pointPrefix } from './segment.ts';
 import { isShown, labelIn, openStored, RowSelector } from './select-rows.ts';
 
 /** The selected rows of a block. Each array has an element for each of them. */
@@ -31,6 +31,8 @@ export interface SelectedRows {
   /** The valid hours in which any row has a cell. */
   readonly usedHours: number;
   readonly hasOnlyFloats: boolean;
+  /** The valid hours in which a row has a cell whose samples are in no page. */
+  readonly unpackedHours: number;
 }
 
 /** For some rows of a block, by their positions: the only hours of the day that a reader adds. */
@@ -104,13 +106,15 @@ class Replicas {
 function cellsOf(series: Part, rows: Uint32Array, shift: number, validHours: number) {
   const [masks, kinds] = [series.numbers('hours'), series.numbers('kinds')];
   const [hours, firstCells] = [new Int32Array(rows.length), new Int32Array(rows.length)];
-  const found = { hours, validHours, firstCells, usedHours: 0, hasOnlyFloats: true };
+  const found = { hours, validHours, firstCells, usedHours: 0, hasOnlyFloats: true, unpackedHours: 0 };
   for (let i = 0, row = 0, cell = 0; i < rows.length; i++) {
     while (row < rows[i]!) cell += countHours(masks[row++]!);
     firstCells[i] = cell;
     hours[i] = masks[row]! << shift;
     found.usedHours |= hours[i]! & validHours;
-    if (kinds[row] !== floatKind) found.hasOnlyFloats = false;
+    if (kinds[row] === floatKind) continue;
+    found.hasOnlyFloats = false;
+    if (kinds[row] !== deltaKind) found.unpackedHours |= hours[i]! & validHours;
   }
   return found;
 }

@@ -4,41 +4,26 @@
 import type { SeriesSource, Walk } from '@signaldb/promql';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { contextMs } from '../merge/times.ts';
-import { type MetricStore, type Times, visitIndexes } from '../select/point-groups.ts';
-import { choiceOf, Selector } from '../select/selector.ts';
+import type { MetricStore, Times } from '../select/point-groups.ts';
 import { CellReader } from './add-cells.ts';
 import { SampleReader } from './add-samples.ts';
 import { countHours } from './cell.ts';
 import { type HourPlan, planHour } from './hour-plan.ts';
 import { type DayInContext, mergedHours } from './merged-hours.ts';
 import { PairReader } from './pairs/add-pairs.ts';
+import { rawTimesOf } from './raw-times.ts';
 import { PageReader } from './samples/add-pages.ts';
+import { pagedHoursMin } from './samples/select-packed.ts';
 import { type SelectedDay, selectDays } from './selected-days.ts';
 
 /** With more raw hours than this for each hour of cells, reading all samples at once is faster. */
 const rawHoursPerPlanMax = 4;
-/** A page has a whole day of its series. That is too much for a few hours, or for steps that are far apart. */
-const cutHoursMin = 4;
+/** With longer steps, few of a page's samples are used. */
 const pagedStepMsMax = 6 * hourMs;
 /** A walk visits a sample once for each of its windows. */
 const pagedOverlapMax = 24;
 /** If more of a walk's hours need the data files for merging, whole series are faster than pages. */
 const mergedHoursPerDayMax = 12;
-
-/** The times of the rows that are in no segment, and that the selector may match. */
-async function rawTimesOf(store: MetricStore, { matchers }: Walk, times: Times): Promise<Times[]> {
-  const { rawTimes, checkedGroups } = store.rollUps!;
-  const selector = new Selector(store, matchers);
-  const found = [...rawTimes];
-  await visitIndexes(
-    { ...store, groups: () => checkedGroups(times, choiceOf([selector])) },
-    times,
-    (summary) => selector.mayMatch(summary),
-    ({ summary }) => void found.push({ startMs: summary.minTimeMs, endMs: summary.maxTimeMs }),
-    selector.names,
-  );
-  return found;
-}
 
 /**
  * Plans the hours of the days that have segments. An hour that no window touches is in neither result. The plan of an
@@ -56,7 +41,7 @@ async function planHours(store: MetricStore, walk: Walk, times: Times) {
     }
   const [firstHour, lastHour] = [Math.min(...days), Math.max(...days) + 23];
   // Only segments can show that no stream of a neighbouring hour has to be merged with those of this one.
-  for (const { startMs, endMs } of plans.size > 0 ? await rawTimesOf(store, walk, times) : [])
+  for (const { startMs, endMs } of plans.size > 0 ? await rawTimesOf(store, walk.matchers, times) : [])
     for (
       let hour = Math.max(firstHour, Math.floor((startMs - contextMs) / hourMs));
       hour <= Math.min(lastHour, (endMs + contextMs) / hourMs);
@@ -65,7 +50,7 @@ async function planHours(store: MetricStore, walk: Walk, times: Times) {
       if (plans.delete(hour)) rawHours.add(hour);
   const cutHours = [...plans.keys()].filter((hour) => !plans.get(hour));
   const usesPages =
-    cutHours.length >= cutHoursMin && windows.ends.stepMs <= pagedStepMsMax && windows.overlap <= pagedOverlapMax;
+    cutHours.length >= pagedHoursMin && windows.ends.stepMs <= pagedStepMsMax && windows.overlap <= pagedOverlapMax;
   for (const hour of usesPages ? [] : cutHours) {
     plans.delete(hour);
     rawHours.add(hour);

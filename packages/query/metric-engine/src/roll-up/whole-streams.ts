@@ -13,15 +13,15 @@ import { TimeLists } from '../series-index/time-lists.ts';
 
 const hasEqualBounds = ({ bounds }: Metric): boolean => bounds.length > 1 && new Set(bounds).size < bounds.length;
 
-/** Whether the points of a metric are plain floats, which cells can describe. */
-export const hasCells = (metric: Metric): boolean =>
-  !isNative(metric) && !metric.isDelta && metric.kind !== 'target' && !hasEqualBounds(metric);
+/** Whether the points of a metric are floats or their deltas, which pages can hold. */
+export const isPacked = (metric: Metric): boolean =>
+  !isNative(metric) && metric.kind !== 'target' && !hasEqualBounds(metric);
 
 /** A stream of `StreamBatch.index`. */
 export interface WholeStream {
   readonly stream: number;
   readonly selected: SelectedMetric;
-  /** Without `hasCells`, it has only times. */
+  /** Without `isPacked`, it has only times. */
   readonly samples: StreamSamples;
   /** Only for `target_info`, which has no rows. */
   readonly intervals: Times[];
@@ -129,7 +129,7 @@ export async function* wholeStreams(groups: readonly PointGroup[], times: Times)
         const own = [first];
         for (let run = runs[first + nextAt]!; run > 0; run = runs[run + nextAt]!) own.push(run);
         const rows = own.reduce((sum, run) => sum + runs[run + rowsAt]!, 0);
-        const samples = new StreamSamples(hasCells(selected.metric) ? selected : timesOnly(selected), size, rows);
+        const samples = new StreamSamples(isPacked(selected.metric) ? selected : timesOnly(selected), size, rows);
         const whole = { stream: runs[first + streamAt]!, selected, samples, intervals: [] };
         streams.push(whole);
         size += samples.size;

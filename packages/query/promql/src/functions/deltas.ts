@@ -3,7 +3,7 @@
 import { combine, multiply } from '../histogram/arithmetic.ts';
 import type { Histogram } from '../histogram/histogram.ts';
 import { areCompatible } from '../histogram/layout.ts';
-import { CompensatedSum, sumOf } from '../statistics.ts';
+import { CompensatedSum, roundingError, sumOf } from '../statistics.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
 import { type Sample, sampleOf } from '../vector/series.ts';
@@ -18,13 +18,27 @@ export type DeltaFunction = (call: RangeCall, from: number, to: number, step: nu
 
 const isDelta = ({ deltaStartsMs }: SampledSeries, i: number): boolean => !Number.isNaN(deltaStartsMs![i]);
 
+function sumOfFloats({ values, deltaStartsMs }: SampledSeries, from: number, to: number, divisor: number) {
+  let [sum, error, count] = [0, 0, 0];
+  for (let i = from; i < to; i++) {
+    if (Number.isNaN(deltaStartsMs![i])) continue;
+    const before = sum;
+    sum += values[i]!;
+    error += roundingError(before, values[i]!, sum);
+    count++;
+  }
+  return count > 0 ? (sum + error) / divisor : undefined;
+}
+
 /** Adds up the deltas, each times its weight, and divides the sum. Those with the weight 0 are left out. */
-function sumOfDeltas({ frame, input }: RangeCall, from: number, to: number, divisor = 1, weightOf = (_: number) => 1) {
+function sumOfDeltas(call: RangeCall, from: number, to: number, divisor = 1, weightOf?: (i: number) => number) {
+  const { frame, input } = call;
+  if (!weightOf && !input.histograms) return sumOfFloats(input, from, to, divisor);
   const floats = new CompensatedSum();
   const histograms: Histogram[] = [];
   let hasFloats = false;
   for (let i = from; i < to; i++) {
-    const weight = isDelta(input, i) ? weightOf(i) : 0;
+    const weight = isDelta(input, i) ? (weightOf?.(i) ?? 1) : 0;
     if (weight === 0) continue;
     const sample = sampleOf(input, i);
     hasFloats ||= typeof sample === 'number';
@@ -79,6 +93,7 @@ const rate: DeltaFunction = (call, from, to, step) => {
   const endMs = ends.startMs + step * ends.stepMs;
   const beginMs = endMs - rangeMs;
   const spanMs = coveredMs(input, from, to, endMs, rangeMs);
+  if (rangeMs >= deltaSpreadMsMax) return sumOfDeltas(call, from, to, spanMs / 1000);
   let end = to;
   while (end < input.timesMs.length && input.timesMs[end]! <= beginMs + deltaSpreadMsMax) end++;
   return sumOfDeltas(call, from, end, spanMs / 1000, (i) => {
@@ -167,6 +182,7 @@ export function withDeltas(
       if (!unaffected.includes(name)) frame.annotate(annotations.rawDeltas(metricName(input.labels)));
       return ordinary(call);
     }
+    if (!input.deltaStartsMs!.includes(NaN)) return eachWindow(call, (from, to, step) => compute(call, from, to, step));
     const counts = deltaCounts(input);
     const isCumulative = (i: number) =>
       windows.from[i]! < windows.to[i]! && counts[windows.from[i]!] === counts[windows.to[i]!];

@@ -56,6 +56,8 @@ afterEach(() => void jest.restoreAllMocks());
 const storeWith = (rawHours: number[] = []) =>
   rolledUpStore(byHour, segments, { replicaLabels: ['replica'], rawHours });
 
+const ofFiles = (): SeriesSource => ({ select: seriesSourceOf({ ...storeWith(), rollUps: undefined }).select });
+
 async function evaluate(source: SeriesSource, query: string, stepMs: number, [from, to] = [0, 13]) {
   const result = await rangeQuery(query, { startMs: t0 + from * hourMs, endMs: t0 + to * hourMs, stepMs }, { source });
   const series = 'series' in result ? result.series : [];
@@ -76,10 +78,11 @@ it.each([
   const store = storeWith();
   const actual = await evaluate(seriesSourceOf(store), query, stepMs);
   expect([...store.listedHours]).toEqual([]);
-  const expected = await evaluate({ select: seriesSourceOf(storeWith()).select }, query, stepMs);
+  const expected = await evaluate(ofFiles(), query, stepMs);
   expect(expected).not.toEqual([]);
   expect(actual).toEqual(expected);
-  expect(await evaluate(seriesSourceOf(storeWith([t0 / hourMs + 4])), query, stepMs)).toEqual(expected);
+  const { walk, select } = seriesSourceOf(storeWith([t0 / hourMs + 4]));
+  for (const source of [{ walk, select }, { select }]) expect(await evaluate(source, query, stepMs)).toEqual(expected);
 });
 
 it('reads no page while the first replica has no gap', async () => {
@@ -87,5 +90,21 @@ it('reads no page while the first replica has no gap', async () => {
   const [store, query] = [storeWith(), 'rate(steady[1h])'];
   const actual = await evaluate(seriesSourceOf(store), query, hourMs, [2, 10]);
   expect([read.mock.calls.length, store.listedHours.size]).toEqual([0, 0]);
-  expect(actual).toEqual(await evaluate({ select: seriesSourceOf(store).select }, query, hourMs, [2, 10]));
+  expect(actual).toEqual(await evaluate(ofFiles(), query, hourMs, [2, 10]));
+});
+
+it("keeps a window open for other replicas in the day's next segment", async () => {
+  const points = [scrapes('p', 'a', [0, 2]), scrapes('p', 'b', [3, 6]), scrapes('p', 'c', [3, 6])].flat().map((point) => ({ ...point, timeMs: point.timeMs + 1 }));
+  const hours = Array.from({ length: 6 }, (_, i) => t0 / hourMs + i);
+  const groupsOf = (hour: number) => {
+    const own = points.filter(({ timeMs, flags }) => Math.floor(timeMs / hourMs) === hour && !flags);
+    return inBatches(inScope('prometheus.remote_write', otlpRequest({}, otlpMetric('gauge', 'x', own))));
+  };
+  const byHourOf = (some: number[]) => new Map(some.map((hour) => [hour, groupsOf(hour)]));
+  const halves = await Promise.all([hours.slice(0, 2), hours.slice(3)].map((some) => segmentsOf(byHourOf(some))));
+  const divided = halves.flat().map((segment, i) => ({ ...segment, key: `half ${i}` }));
+  const store = rolledUpStore(byHourOf(hours), divided, { replicaLabels: ['replica'] });
+  const query = 'sum(increase(x[5h]))';
+  const expected = await evaluate(seriesSourceOf({ ...store, rollUps: undefined }), query, 5 * hourMs, [5, 10]);
+  expect(await evaluate(seriesSourceOf(store), query, 5 * hourMs, [5, 10])).toEqual(expected);
 });

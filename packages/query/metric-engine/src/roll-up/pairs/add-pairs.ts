@@ -8,7 +8,7 @@ import { mergeReplicas } from '../../merge/replicas.ts';
 import type { MetricStore } from '../../select/point-groups.ts';
 import { isIncreasing } from '../../select/stream-samples.ts';
 import { CellReader } from '../add-cells.ts';
-import { countHours, firstHourIn } from '../cell.ts';
+import { countHours, firstHourIn, spanOf } from '../cell.ts';
 import type { Piece } from '../join-cells.ts';
 import { type DayInContext, widened } from '../merged-hours.ts';
 import { type PageReader, visitPages } from '../samples/add-pages.ts';
@@ -28,9 +28,6 @@ interface Merge {
   readonly cells: (Uint8Array | undefined)[];
   unread: number;
 }
-
-/** All hours from the first to the last of a mask. */
-const spanOf = (hours: number): number => hours && 2 ** (32 - Math.clz32(hours)) - (hours & -hours);
 
 /** Something for some of the selected rows. */
 class ByRow<T> {
@@ -100,11 +97,8 @@ export class PairReader {
           const { labelsOf } = labelSetsIn(this.#store, rows.block, rows.rows, isUsed);
           return (page, position, hours) => {
             const merge = merges.blocks.get(rows)![position]!;
-            const [all, firstCell] = [rows.hours[position]!, rows.firstCells[position]!];
-            const from = firstCell + countHours(all & ((hours & -hours) - 1));
-            const [start, end] = [page.seek(from), page.seek(from + countHours(all & spanOf(hours)))];
             const place = merge.members.findIndex((member) => member.rows === rows && member.position === position);
-            merge.cells[place] = new Uint8Array(page.bytes.subarray(start, end));
+            merge.cells[place] = page.copyCells(rows.firstCells[position]!, rows.hours[position]!, hours);
             if (--merge.unread === 0) this.#complete(merge, firstHour, labelsOf(rows.rows[position]!));
           };
         },

@@ -26,7 +26,7 @@ interface PageRequest {
 
 interface PageVisit {
   /** The whole parts of a block that are fetched. */
-  readonly needs: (part: string) => boolean;
+  readonly needs: (part: string, rows: SelectedRows) => boolean;
   /** The wanted hours of the selected row at a position, among those in which it has cells. */
   readonly hoursOf: (rows: SelectedRows, position: number) => number;
   /** Called while the block has its parts. The result gets each row that has wanted hours. */
@@ -55,7 +55,7 @@ export async function visitPages(store: MetricStore, blocks: readonly SelectedRo
   const open = ({ rows, pages }: PageRequest) => rows.block.read(samplesPart, pages[0]!.start, pages.at(-1)!.end);
   for (let first = 0; first < blocks.length; first += requestsAheadMax) {
     const some = blocks.slice(first, first + requestsAheadMax);
-    await Promise.all(some.map(({ block }) => block.fetch(visit.needs)));
+    await Promise.all(some.map((rows) => rows.block.fetch((part) => visit.needs(part, rows))));
     const visitors = new Map(some.map((rows) => [rows, visit.visitorOf(rows)]));
     const requests = some.flatMap((rows) => requestsOf(rows, visit));
     for (const { block } of some) block.release();

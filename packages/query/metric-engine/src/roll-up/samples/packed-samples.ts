@@ -8,12 +8,12 @@ import { firstHourIn } from '../cell.ts';
 import { scales } from '../floats.ts';
 
 /** The lowest bits of a cell's flags are the position of its scale, or `unscaled`. */
-const [scaleBits, unscaled, hasStaleFlag, mixedFlag] = [7, 7, 8, 16];
+const [scaleBits, unscaled, hasStaleFlag, mixedFlag, deltaFlag] = [7, 7, 8, 16, 32];
 /** The differences of such integers, and their differences, are exact. */
 const wholeMax = 2 ** 50;
 const lengthBytes = 4;
-const headerBytesMax = 64;
-const sampleBytesMax = 12;
+const headerBytesMax = 104;
+const sampleBytesMax = 20;
 
 /** The position that follows the cell at `at`. */
 export const endOfCell = (bytes: Uint8Array, at: number): number =>
@@ -52,7 +52,7 @@ export class SamplePacker {
   #writeSamples(series: StoredSeries, from: number, count: number, startMs: number, flags: number): void {
     this.#wholes = withCapacity(this.#wholes, count);
     this.#values = withCapacity(this.#values, count);
-    const { timesMs, stale } = series;
+    const { timesMs, stale, deltaStartsMs } = series;
     const wholes = this.#wholes;
     const values = this.#values;
     const hasStale = stale?.subarray(from, from + count).some(Boolean);
@@ -71,9 +71,14 @@ export class SamplePacker {
       }
     }
     const scale = scales.findIndex((factor) => scaleInto(wholes, values, count, factor));
-    this.bytes[flagsAt] = flags | (hasStale ? hasStaleFlag : 0) | (scale < 0 ? unscaled : scale);
+    this.bytes[flagsAt] = flags | (hasStale ? hasStaleFlag : 0) | (deltaStartsMs ? deltaFlag : 0) | (scale < 0 ? unscaled : scale);
     if (scale < 0) this.#writeFloats(count);
     else this.#writeWholes(count);
+    if (!deltaStartsMs) return;
+    // A delta usually starts at the previous sample, so these pauses take no space.
+    this.#writeInteger(timesMs[from]! - deltaStartsMs[from]!);
+    for (let i = 1; i < count; i++) wholes[i - 1] = deltaStartsMs[from + i]! - timesMs[from + i - 1]!;
+    if (count > 1) this.#writeWholes(count - 1);
   }
 
   #writeInteger(integer: number): void {
@@ -118,6 +123,7 @@ export class SampleUnpacker {
   #timesMs = new Float64Array(128);
   #values = new Float64Array(128);
   #stale = new Uint8Array(128);
+  #startsMs = new Float64Array(0);
   #count = 0;
   #flags = 0;
   #at = 0;
@@ -134,12 +140,18 @@ export class SampleUnpacker {
       this.#values = withCapacity(this.#values, this.#timesMs.length);
       this.#stale = withCapacity(this.#stale, this.#timesMs.length);
     }
+    const hadDeltas = this.#flags & deltaFlag;
     this.#count = to;
     this.#flags |= flags;
     this.#readWholes(bytes, this.#timesMs, from, startMs, 1);
     if (flags & hasStaleFlag) for (let i = from; i < to; i++) this.#stale[i] = bytes[this.#at++]!;
     if ((flags & scaleBits) === unscaled) this.#readFloats(bytes, from);
     else this.#readWholes(bytes, this.#values, from, 0, scales[flags & scaleBits]!);
+    if (!(this.#flags & deltaFlag)) return;
+    this.#startsMs = withCapacity(this.#startsMs, to);
+    if (!hadDeltas) this.#startsMs.fill(NaN, 0, from);
+    if (flags & deltaFlag) this.#readStarts(bytes, from);
+    else this.#startsMs.fill(NaN, from, to);
   }
 
   /** Appends the `wanted` ones of consecutive cells. Both are masks of the hours from `dayMs` on. */
@@ -153,10 +165,19 @@ export class SampleUnpacker {
     const count = this.#count;
     const stale = this.#flags & hasStaleFlag ? this.#stale.slice(0, count) : undefined;
     const isMixed = (this.#flags & mixedFlag) !== 0;
+    const deltaStartsMs = this.#flags & deltaFlag ? this.#startsMs.subarray(0, count) : undefined;
     if (stale) this.#stale.fill(0, 0, count);
     this.#count = this.#flags = 0;
     const timesMs = this.#timesMs.subarray(0, count);
-    return { labels: [], timesMs, values: this.#values.subarray(0, count), histograms: undefined, stale, isMixed };
+    const values = this.#values.subarray(0, count);
+    return { labels: [], timesMs, values, histograms: undefined, stale, deltaStartsMs, isMixed };
+  }
+
+  #readStarts(bytes: Uint8Array, from: number): void {
+    const [timesMs, startsMs, to] = [this.#timesMs, this.#startsMs, this.#count];
+    startsMs[from] = timesMs[from]! - this.#readInteger(bytes);
+    if (to - from > 1) this.#readWholes(bytes, startsMs, from + 1, 0, 1);
+    for (let i = from + 1; i < to; i++) startsMs[i]! += timesMs[i - 1]!;
   }
 
   #readInteger(bytes: Uint8Array): number {

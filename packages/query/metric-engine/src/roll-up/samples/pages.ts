@@ -2,6 +2,7 @@
 import { withCapacity } from '@signaldb/hash';
 import type { PartInput } from '@signaldb/side-files/summary';
 import { compress } from '../../series-index/frames.ts';
+import { countHours, spanOf } from '../cell.ts';
 import type { Block } from '../segment.ts';
 import { endOfCell } from './packed-samples.ts';
 
@@ -49,6 +50,12 @@ export class OpenPage {
   seek(cell: number): number {
     for (; this.#cell < cell; this.#cell++) this.#at = endOfCell(this.bytes, this.#at);
     return this.#at;
+  }
+
+  /** Copies a row's cells from its first `wanted` hour to the last. It has cells in `hours`. */
+  copyCells(firstCell: number, hours: number, wanted: number): Uint8Array {
+    const from = firstCell + countHours(hours & ((wanted & -wanted) - 1));
+    return this.bytes.slice(this.seek(from), this.seek(from + countHours(hours & spanOf(wanted))));
   }
 }
 
