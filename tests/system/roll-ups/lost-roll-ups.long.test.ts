@@ -1,8 +1,11 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import type { Catalog } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
+import { traceIndexProperty } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { backupTables } from '../../../services/flowctl/src/table-backup/backup-tables.ts';
 import { restoreTables } from '../../../services/flowctl/src/table-backup/restore-tables.ts';
 import { type Tenant, Twins } from './twins.ts';
@@ -39,7 +42,20 @@ it('restores the roll-ups of a table with it', async () => {
   const { signal } = new AbortController();
   const stores = { plane, catalog, store, backup: createLocalStore({ dir: folder.path }), signal, print() {} };
   await backupTables({ ...stores, tenant: 'rolled', waitMsMax: 0 });
-  await backupTables({ ...stores, tenant: 'rolled', waitMsMax: 0, keep: 1 });
+  // Maintenance has replaced and deleted the pinned root before the table's turn.
+  let isPinned = false;
+  const slow: Catalog = Object.assign(Object.create(catalog), {
+    commitTable: (...args: Parameters<Catalog['commitTable']>) => {
+      isPinned = true;
+      return catalog.commitTable(...args);
+    },
+    async loadTable(...args: Parameters<Catalog['loadTable']>) {
+      const loaded = await catalog.loadTable(...args);
+      const properties = { ...loaded.metadata.properties, [traceIndexProperty]: randomUUID() };
+      return isPinned ? loaded : { ...loaded, metadata: { ...loaded.metadata, properties } };
+    },
+  });
+  await backupTables({ ...stores, catalog: slow, tenant: 'rolled', waitMsMax: 0, keep: 1 });
   await restoreTables({ ...stores, tenant: 'rolled', into: 'copy', now: Date.now });
   const seriesOf = async (tenant: string, hints?: string) => JSON.parse(await count(twins, tenant, hints)).series;
   const whole = await seriesOf('raw');
@@ -54,4 +70,6 @@ it('says in a time-out how many hours have no roll-up', async () => {
   await fill(twins);
   expect(await count(twins, 'raw')).toMatch(/took longer than 1 ms .*; 5 of its 5 hours have no roll-up/);
   expect(await count(twins, 'rolled')).not.toContain('roll-up');
+  const search = `/api/search?q=%7B%7D&start=${start}&end=${start + 8 * 3600}`;
+  expect((await twins.request('raw', 'admin', search)).text).toMatch(/took longer than 1 ms(?!.*roll-up)/);
 });

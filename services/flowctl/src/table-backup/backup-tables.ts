@@ -14,6 +14,7 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { clusterTime, rootOf } from '@signaldb/operations';
+import { traceIndexProperty } from '@signaldb/side-files/trace-index';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import {
   type BackupIndex,
@@ -205,9 +206,18 @@ async function backupTenant(
   return { ...tenant, tables, missing };
 }
 
+/** No tag keeps the root of a day index, and a table's turn may come hours after its pin. Any root suits any snapshot. */
+async function withCurrentIndex(catalog: Catalog, { tenant, name, metadata }: PinnedTable): Promise<TableMetadata> {
+  // If the table has been dropped, its files may still be there.
+  const current = (await catalog.loadTable(tenant, name).catch(() => undefined))?.metadata;
+  const root = current?.['table-uuid'] === metadata['table-uuid'] ? current.properties[traceIndexProperty] : undefined;
+  return root ? { ...metadata, properties: { ...metadata.properties, [traceIndexProperty]: root } } : metadata;
+}
+
 async function backupTable(run: BackupRun, table: PinnedTable): Promise<BackupTable> {
   const { catalog, store, backup, indexes, print } = run;
-  const { tenant, name, metadata } = table;
+  const { tenant, name } = table;
+  const metadata = await withCurrentIndex(catalog, table);
   const folder = store.keyOf(metadata.location);
   const metadataKey = `${folder}/metadata/00000-${randomUUID()}.metadata.json`;
   const last = indexes.flatMap(tablesOf).find((one) => folderOf(one) === folder);

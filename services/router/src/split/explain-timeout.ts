@@ -11,6 +11,7 @@ const usualRawHours = 2;
 export async function explainTimeout(source: QuerierSource, ticket: Ticket, error: unknown): Promise<never> {
   // The count would tell an account with selectors about hidden rows.
   if (!(error instanceof GrpcError) || error.code !== Status.DEADLINE_EXCEEDED || source.account?.bindings) throw error;
+  if (ticket.kind === 'search' || ticket.kind === 'log_search') throw error;
   const rows = (await splitOf(ticket))?.rows;
   const request = rows && { ...rows, tenant: ticket.tenant };
   // Queriers of earlier releases don't know the action.
