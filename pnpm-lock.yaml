@@ -170,6 +170,12 @@ importers:
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../packages/storage/columns
+      '@signaldb/dashboard-files':
+        specifier: workspace:*
+        version: link:../packages/dashboard-files
+      '@signaldb/dashboards':
+        specifier: workspace:*
+        version: link:../packages/dashboards
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../packages/query/duckdb

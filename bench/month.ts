@@ -27,7 +27,7 @@ export async function main(args: string[]): Promise<void> {
       dir: text(join(cacheDir, 'month')),
       days: text('30'),
       latency: text('30'),
-      parts: text('maintain,recent,month,year,steps,console,narrow'),
+      parts: text('maintain,recent,month,year,steps,panels,console,narrow'),
       // Only the queries whose names match this regular expression.
       only: text(''),
       minute: text(`${new Date().getUTCMinutes()}`),
@@ -38,6 +38,7 @@ export async function main(args: string[]): Promise<void> {
       rebuild: text(''),
       profile: text(''),
       reads: { type: 'boolean', default: false },
+      requests: { type: 'boolean', default: false },
       // For the part `operations`: the rows at 1,000 traces and 5,000 lines a second.
       traces: text('20000000'),
       lines: text('9000000'),
@@ -48,7 +49,7 @@ export async function main(args: string[]): Promise<void> {
   const [days, latencyMs] = [Number(values.days), Number(values.latency)];
   const only = new RegExp(values.only);
   const end = hour * Math.floor(Date.now() / 1000 / hour) + 60 * Number(values.minute);
-  const byPart = casesOf(end, days, values.reads);
+  const byPart = casesOf(end, days, values.reads || values.requests);
   const parts = values.path ? [] : values.parts.split(',');
   const known = ['maintain', ...Object.keys(byPart), 'narrow', 'operations'];
   const unknown = parts.find((part) => !known.includes(part));

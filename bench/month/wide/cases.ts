@@ -8,6 +8,7 @@ import { uncompressed } from '../../kit/sender.ts';
 import type { Original } from '../copies/original.ts';
 import type { Signal } from '../hour/ingest.ts';
 import { day, hour, type Range } from '../rows.ts';
+import { panelCases } from './panels.ts';
 import { cpuByNamespace, type Queries, type Query, queriesOf, rateQueries } from './queries.ts';
 import type { Work } from './stage.ts';
 
@@ -95,6 +96,7 @@ export function casesOf(end: number, days: number, printsRequests: boolean): Rea
     steps: [1, 7].map((count) =>
       caseOf(`${24 * count} hours: CPU by namespace, at steps of 5 minutes`, cpuByNamespace(last(count * day), 300)),
     ),
+    panels: panelCases(end, printsRequests),
     console: Object.entries(pageRanges).flatMap(([title, seconds]) => [
       pageOf(`${title}: the first page`, '?', last(seconds), printsRequests),
       pageOf(`${title}: a service's page`, 'service?name=svc-3', last(seconds), printsRequests),
