@@ -39,3 +39,9 @@ it.each(['increase(c_total[1d])', 'sum by (pod) (increase(c_total[1d]))', 'sum b
   (query) =>
     expect(rangeQuery(query, range, { source, limits: { seriesMax: 70 } })).rejects.toThrow('more than 70 series'),
 );
+
+it('evaluates an aggregation with more groups than the limit of series, within another', async () => {
+  const query = 'sum(max by (pod) (increase(c_total[1d])))';
+  const expected = await rangeQuery(query, range, { source: { select: source.select } });
+  expect(await rangeQuery(query, range, { source, limits: { seriesMax: 70, samplesMax: 4000 } })).toEqual(expected);
+});

@@ -22,7 +22,7 @@ import { aggregate, aggregateTop, countValues } from '../vector/aggregate.ts';
 import { annotations } from '../vector/annotations.ts';
 import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVector } from '../vector/binary.ts';
 import { workOf, workPerHistogram, workPerPause } from '../vector/budget.ts';
-import { canFold, Fold } from '../vector/fold.ts';
+import { canFold, Fold, InnerFold, NeedsLabels } from '../vector/fold.ts';
 import type { Frame } from '../vector/frame.ts';
 import { groupLabels, metricName } from '../vector/labels.ts';
 import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
@@ -117,7 +117,32 @@ async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise
   return scalarWithScalar(frame, operator, left, right);
 }
 
-async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, operand }: Aggregate): Promise<Vector> {
+/** With churn, a long window may have more groups of an inner aggregation than a query can hold. Its steps can't be divided. */
+async function evaluateNested(scope: Scope, outer: Aggregate): Promise<Vector | undefined> {
+  const { session, grid } = scope;
+  const inner = outer.operand;
+  if (inner.kind !== 'aggregate' || inner.operand.kind !== 'call' || !yieldsSingly(inner.operand)) return undefined;
+  const [{ operator, grouping, operand }, outerOperator] = [inner, outer.operator];
+  const isLong = inner.operand.args.some((arg) => arg.kind === 'range' && arg.rangeMs >= longWindowMsMin);
+  const keepsFewer = !outer.grouping.without && outer.grouping.names.every((name) => grouping.names.includes(name));
+  const isByLabels = !grouping.without && !grouping.names.some((name) => name.startsWith('__'));
+  if (!isLong || !keepsFewer || !isByLabels || !canFold(operator) || !canFold(outerOperator)) return undefined;
+  const createFold = (): Fold => {
+    const outerFold = new Fold(session.frame(grid, inner.start), outerOperator, outer.grouping);
+    return new InnerFold(session.frame(grid, operand.start), operator, grouping, outerFold);
+  };
+  const mark = session.mark();
+  return evaluateFolded(scope, inner.operand, createFold).catch((error) => {
+    if (!(error instanceof NeedsLabels)) throw error;
+    session.resetTo(mark, { hasFailed: true });
+    return undefined;
+  });
+}
+
+async function evaluateAggregate(scope: Scope, node: Aggregate): Promise<Vector> {
+  const { operator, grouping, parameter, operand } = node;
+  const nested = operand.kind === 'aggregate' && (await evaluateNested(scope, node));
+  if (nested) return nested;
   const frame = scope.session.frame(scope.grid, operand.start);
   if (canFold(operator) && yieldsSingly(operand)) {
     const createFold = () => new Fold(frame, operator, grouping, operand.kind === 'call' && !keepsName(operand.name));

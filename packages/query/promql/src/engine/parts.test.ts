@@ -104,3 +104,17 @@ it.each([
   await rangeQuery('up', { startMs: 0, endMs: 36 * hourMs - stepMs, stepMs }, { source: { select }, isLarge });
   expect(hours).toEqual(expected);
 });
+
+it.each([
+  'sum by (ns) (max by (ns, pod) (increase(load[6h])))',
+  'avg(count by (id) (changes(job[6h])))',
+  'min by (pod) (avg by (ns, pod) (last_over_time(load{ns="n1"}[7h])))',
+  'histogram_count(sum(sum by (pod) (last_over_time(sizes[6h]))))',
+])('keeps only the outer groups of %s', async (query) => {
+  const separate = query.replace(/\)$/, ' * 1)');
+  for (const isInstant of [true, false]) {
+    const { series: expected } = rounded(await ask(separate, isInstant));
+    expect(expected).not.toEqual([]);
+    expect(rounded(await ask(query, isInstant, { limits: series })).series).toEqual(expected);
+  }
+});

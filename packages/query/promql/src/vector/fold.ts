@@ -1,8 +1,9 @@
 // Aggregations that take one series at a time. Their memory grows with their result, not with their operand.
+import { withCapacity } from '@signaldb/hash';
 import { StepCells, type StepSamples } from '@signaldb/query-kit/series';
 import type { Aggregation, Grouping } from '../operators.ts';
 import type { Frame } from './frame.ts';
-import { keptBy, LabelGroups } from './label-groups.ts';
+import { HashedGroups, keptBy, LabelGroups } from './label-groups.ts';
 import { type Labels, withoutName } from './labels.ts';
 import { reduce } from './reduce.ts';
 import { floatsSize, hasSamples, type Series, type Vector } from './series.ts';
@@ -106,11 +107,14 @@ function addFloats(
   }
 }
 
+/** An `InnerFold` has met a histogram. Both aggregations have to be computed again, one after the other. */
+export class NeedsLabels extends Error {}
+
 /** One aggregation, while its operand is computed. */
 export class Fold {
   /** Whether `addSamples` got an infinite value. */
   hasInfinity = false;
-  readonly #frame: Frame;
+  protected readonly frame: Frame;
   readonly #operator: FoldedOperator;
   readonly #grouping: Grouping | undefined;
   readonly #dropsName: boolean;
@@ -130,7 +134,7 @@ export class Fold {
     const isKept = grouping ? keptBy(grouping) : () => true;
     this.#width = widths[operator];
     this.#addRun = adders[operator];
-    this.#frame = frame;
+    this.frame = frame;
     this.#operator = operator;
     this.#grouping = grouping;
     this.#dropsName = dropsName;
@@ -163,13 +167,13 @@ export class Fold {
       steps[i] = first + step;
       if (Math.abs(values[i]!) === Infinity) this.hasInfinity = true;
     }
-    this.#frame.budget.reserve((cells.count - cellsBefore) * this.#width);
+    this.frame.budget.reserve((cells.count - cellsBefore) * this.#width);
     this.#addRun(cells.numbers, 0, samples, 0, count);
   }
 
   /** Adds a series, which may be a borrowed one. */
   add(series: Series): void {
-    const frame = this.#frame;
+    const frame = this.frame;
     const width = this.#width;
     const cellsBefore = this.#cells.count;
     const floats = series.histograms && width > valueAt ? this.#setHistogramsAside(series) : series;
@@ -182,23 +186,32 @@ export class Fold {
     const isFloat = (_: number, i: number) => !histograms![i];
     const floats = { steps: steps.filter(isFloat), values: values.filter(isFloat) };
     // This overwrites a borrowed series, but only behind the sample that is read.
-    for (const [i, histogram] of histograms!.entries()) this.#frame.add(steps[i]!, histogram);
-    this.#histograms.push(this.#frame.take(this.#dropsName ? withoutName(labels) : labels));
+    for (const [i, histogram] of histograms!.entries()) this.frame.add(steps[i]!, histogram);
+    this.#histograms.push(this.frame.take(this.#dropsName ? withoutName(labels) : labels));
     return floats;
   }
 
   async finish(): Promise<Vector> {
-    const frame = this.#frame;
+    const frame = this.frame;
     const width = this.#width;
     // The results take the place of the cells.
     frame.budget.used -= this.#cells.count * width + this.#groups.size * floatsSize(1, frame.steps);
     const results = Array.from({ length: this.#groups.size }, (_, group) => {
-      this.#cells.forEach(group, (step, cell) => frame.add(step, this.#resultAt(cell * width)));
-      return frame.take(this.#groups.labelsOf(group));
+      this.addResults(group);
+      return frame.take(this.labelsOf(group));
     });
     const floats = results.filter(hasSamples);
     if (this.#histograms.length === 0) return floats;
     return reduce(frame, this.#operator, this.#grouping!, [...floats, ...this.#histograms]);
+  }
+
+  /** Adds the results of a group to the frame. */
+  protected addResults(group: number): void {
+    this.#cells.forEach(group, (step, cell) => this.frame.add(step, this.#resultAt(cell * this.#width)));
+  }
+
+  labelsOf(group: number): Labels {
+    return this.#groups.labelsOf(group);
   }
 
   #resultAt(at: number): number {
@@ -216,7 +229,57 @@ export class Fold {
   groupOf(labels: Labels): number {
     const { size } = this.#groups;
     const group = this.#groups.numberOf(labels);
-    if (group === size) this.#frame.budget.reserve(floatsSize(1, this.#frame.steps));
+    if (group === size) this.frame.budget.reserve(floatsSize(1, this.frame.steps));
     return group;
+  }
+}
+
+/** What a group without labels counts for, in samples. */
+const hashedGroupSize = 4;
+
+/**
+ * An aggregation `by` some labels, within one `by` fewer of them. It keeps only the outer one's labels, and finishes with
+ * that one's result. So its own groups may be many times the series that a query can hold.
+ */
+export class InnerFold extends Fold {
+  readonly #outer: Fold;
+  readonly #hashed: HashedGroups;
+  #outerGroups = new Int32Array(16);
+  #count = 0;
+
+  constructor(frame: Frame, operator: FoldedOperator, grouping: Grouping, outer: Fold) {
+    super(frame, operator, grouping);
+    this.#outer = outer;
+    this.#hashed = new HashedGroups(keptBy(grouping));
+  }
+
+  override get size(): number {
+    return this.#outer.size;
+  }
+
+  /** @throws NeedsLabels */
+  override add(series: Series): void {
+    if (series.histograms) throw new NeedsLabels();
+    super.add(series);
+  }
+
+  override groupOf(labels: Labels): number {
+    const group = this.#hashed.numberOf(labels);
+    if (group < this.#count) return group;
+    this.frame.budget.reserve(hashedGroupSize);
+    this.#outerGroups = withCapacity(this.#outerGroups, ++this.#count);
+    this.#outerGroups[group] = this.#outer.groupOf(labels);
+    return group;
+  }
+
+  override async finish(): Promise<Vector> {
+    const { frame } = this;
+    for (let group = 0; group < this.#count; group++) {
+      this.addResults(group);
+      const series = frame.borrow(this.#outer.labelsOf(this.#outerGroups[group]!));
+      if (hasSamples(series)) this.#outer.add(series);
+      if (frame.budget.recordWork(hashedGroupSize + series.values.length)) await frame.budget.pause();
+    }
+    return this.#outer.finish();
   }
 }

@@ -1,10 +1,11 @@
 // Numbers distinct lists of labels without building a key for each: a hash table with open addressing, whose lists are
 // compared text by text. Neighbouring series share most of their texts, so only the others are hashed.
+import { PairIndex } from '@signaldb/hash';
 import type { Grouping } from '../operators.ts';
 import { hasName, type Labels } from './labels.ts';
 
 /** Senders can't choose labels that have the same hash. */
-const seed = crypto.getRandomValues(new Int32Array(1))[0]!;
+const [seed, secondSeed] = [...crypto.getRandomValues(new Int32Array(2))] as [number, number];
 /** In place of the hash of a name. */
 const dropped = -1;
 
@@ -124,6 +125,33 @@ export class LabelGroups {
       slots[at + 1] = old[from + 1]!;
     }
     this.#slots = slots;
+  }
+}
+
+/** Numbers the same groups by 64-bit hashes, without keeping their labels. */
+export class HashedGroups {
+  readonly #isKept: (name: string) => boolean;
+  readonly #numbers = new PairIndex();
+
+  constructor(isKept: (name: string) => boolean) {
+    this.#isKept = isKept;
+  }
+
+  numberOf(labels: Labels): number {
+    let [low, high] = [seed, secondSeed];
+    for (let i = 0; i < labels.length; i++) {
+      if (!this.#isKept(labels[i & ~1]!)) continue;
+      const text = labels[i]!;
+      // Its length comes first.
+      for (let at = -1; at < text.length; at++) {
+        const code = at < 0 ? text.length : text.charCodeAt(at);
+        low = Math.imul(low ^ code, 0x9e3779b1);
+        low ^= low >>> 15;
+        high = Math.imul(high ^ code, 0x85ebca6b);
+        high ^= high >>> 13;
+      }
+    }
+    return this.#numbers.numberOf(low, high);
   }
 }
 
