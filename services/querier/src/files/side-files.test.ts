@@ -1,10 +1,12 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, expect, it } from '@jest/globals';
 import { createLocalStore } from '@signaldb/object-store';
 import { createFaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { ParquetError } from '@signaldb/parquet';
+import { collectGarbage } from '@signaldb/runtime/garbage';
 import { stampFileOf, stampText } from '@signaldb/tables';
 import { createCaches, forgetFiles } from './caches.ts';
 import type { FileOrigins } from './fetch-file.ts';
@@ -83,4 +85,24 @@ it('uses the side files of an imported file only if they have its stamp', async 
   await store.put('import.parquet.words', Uint8Array.of(3));
   await store.put(stampFileOf('import.parquet'), Buffer.from(stampText('third')));
   expect(await get('third')).toBe(3);
+});
+
+it('keeps nothing of the query that has opened a cached side file', async () => {
+  await store.put('kept', new Uint8Array([7]));
+  const origins = { store: store as FileOrigins['store'] } as FileOrigins;
+  const files = new SideFiles({ origins, caches: createCaches({ part: () => 10_000 }) });
+  function open(query: { uses: number }) {
+    return files.getOfIndex(
+      store.uri('kept'),
+      'directory',
+      async (read, onDamaged) => ({ read, onDamaged, uses: ++query.uses }),
+      () => 1,
+    );
+  }
+  const query = await (async (own) => (await open(own)) && new WeakRef(own))({ uses: 0 });
+  await nextTurn();
+  collectGarbage();
+  expect(query!.deref()).toBeUndefined();
+  const cached = await open({ uses: 5 });
+  expect([cached!.uses, ...(await cached!.read(0, 1))]).toEqual([1, 7]);
 });

@@ -119,6 +119,16 @@ export class SideFiles {
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
     isOptional = true,
   ): Promise<T | undefined> {
+    const { read, onDamaged } = this.#readerOf(source, onUnavailable, isOptional);
+    return unlessDamaged(() => open(read, onDamaged), onDamaged);
+  }
+
+  /** Cached results keep these functions, and so all variables of their scope. It must have nothing of a query. */
+  #readerOf(
+    source: StoredSource & { readonly kind: 'object' },
+    onUnavailable: OnUnavailable,
+    isOptional: boolean,
+  ): { readonly read: ReadRange; readonly onDamaged: OnDamaged } {
     let isGone = false;
     const read: ReadRange = (start, end) =>
       readRange(this.#options.origins, source, start, end, isOptional).catch((error) => {
@@ -127,8 +137,19 @@ export class SideFiles {
         if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
         throw error;
       });
-    const onDamaged = (error: unknown) => void (isGone || this.#noteDamage(source.uri, error));
-    return unlessDamaged(() => open(read, onDamaged), onDamaged);
+    return { read, onDamaged: (error) => void (isGone || this.#noteDamage(source.uri, error)) };
+  }
+
+  /** As with `#readerOf`, the function outlives its query. */
+  #expireSoon(expiry: { atMs: number }): OnUnavailable {
+    return ({ message }) => {
+      expiry.atMs = Math.min(expiry.atMs, this.#now() + unavailableMsMax);
+      this.#options.onFallback?.('side_file_unavailable', message);
+    };
+  }
+
+  #now(): number {
+    return this.#options.now?.() ?? performance.now();
   }
 
   /** Call this if a committed file lacks a side file that maintenance builds only on demand. */
@@ -171,24 +192,20 @@ export class SideFiles {
     key: string,
     load: (onUnavailable: OnUnavailable) => Promise<Entry>,
   ): Promise<T | undefined> {
-    const { now = () => performance.now() } = this.#options;
     const read = async () => {
       const expiry = { atMs: Infinity };
-      const onUnavailable: OnUnavailable = ({ message }) => {
-        expiry.atMs = Math.min(expiry.atMs, now() + unavailableMsMax);
-        this.#options.onFallback?.('side_file_unavailable', message);
-      };
+      const onUnavailable = this.#expireSoon(expiry);
       const entry = await load(onUnavailable).catch((error): Entry => {
         if (isStoreFailure(error)) onUnavailable(error);
         else if (!isFileGone(error)) throw error;
         return { bytes: 0 };
       });
-      if (entry.opened === undefined) expiry.atMs = Math.min(expiry.atMs, now() + missingMsMax);
+      if (entry.opened === undefined) expiry.atMs = Math.min(expiry.atMs, this.#now() + missingMsMax);
       return { ...entry, expiry };
     };
     const get = () => cache.load(key, read, ({ bytes }) => entryBytes + bytes);
     const { opened, expiry } = await get();
-    if (now() <= expiry.atMs) return opened as T | undefined;
+    if (this.#now() <= expiry.atMs) return opened as T | undefined;
     cache.delete(key);
     return (await get()).opened as T | undefined;
   }
