@@ -44,6 +44,8 @@ export interface MetricsQuery {
   readonly exemplarsMax: number | undefined;
   /** `with(lookback=1h)`: counts and rates also have the series that had spans in this time before the range. */
   readonly lookbackNs?: bigint;
+  /** `with(reach=5m)`: the other spans of a trace needn't be looked for further from a counted one. */
+  readonly reachNs?: bigint;
   /** `with(time="end")`: a span counts at `countedEndOf`, and not at its start. */
   readonly countsAtEnd?: boolean;
   /** `with(sample=0.1)`: `compare()` may count only this share of the spans. It is 0 for `sample=true`. */
@@ -73,12 +75,13 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
-  const { exemplars, lookback, scan, time } = query.hints;
+  const { exemplars, lookback, reach, scan, time } = query.hints;
   const sampleShareMin = query.series.node === 'compare' ? sampleShareOf(query.hints) : undefined;
   return {
     series: new QueryChecker().series(query.series),
     exemplarsMax: exemplarsOf(exemplars),
     ...(lookback && { lookbackNs: lookbackOf(lookback, text) }),
+    ...(reach?.type === 'duration' && reach.value > 0n && { reachNs: reach.value }),
     ...(time && isEnd(time, query.series, text) && { countsAtEnd: true }),
     ...(scan?.type === 'bool' && !scan.value && { isWithoutScan: true }),
     ...(sampleShareMin !== undefined && { sampleShareMin }),

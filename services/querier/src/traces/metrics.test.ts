@@ -41,6 +41,16 @@ it('measures the spans of several tenants together, and relates them across tena
   expect(await samplesOf('{} | count_over_time()', 'nobody')).toEqual([]);
 });
 
+it('looks for parents only within the reach that a query names', async () => {
+  const parent = { trace: 'd', id: 'a', at: -600n * second, durationNs: second };
+  await world.write('traces', tracesOf([parent]), 'far');
+  await world.write('traces', tracesOf([{ ...parent, id: 'b', parent: 'a', at: 0 }]), 'far');
+  const q = '{ parent.duration > 0s } | count_over_time()';
+  expect(await samplesOf(q, 'far')).toEqual([1]);
+  expect(await samplesOf(`${q} with(reach=5m)`, 'far')).toEqual([0]);
+  expect(await samplesOf(`${q} with(reach=11m)`, 'far')).toEqual([1]);
+});
+
 it('counts spans at their end if the query says so', async () => {
   const q = '{} | count_over_time() with(time="end")';
   expect([await samplesOf(q, 'one'), await samplesOf(q, 'two')]).toEqual([[2], [0]]);

@@ -1,6 +1,6 @@
 import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protocol';
-import { overlaps, widen } from '@signaldb/query-kit/time';
-import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
+import { latest, overlaps, widen } from '@signaldb/query-kit/time';
+import { anyValueOf, columnsOfMetrics, evaluateMetrics, type SpansOfTenant, spanNodes } from '@signaldb/trace-engine';
 import { countedDurationNsMax, type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
@@ -35,7 +35,7 @@ export async function queryMetrics(
   const times = widen({ min: startNs - earlierNs, max: endNs }, 2n * (stepNs ?? 0n));
   const options = { times, columns: columnsOfMetrics(query), isMetrics: true, rolledUp: hoursOfMetrics(query, range) };
   const names = tenantsOf(ticket);
-  const cache = { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) };
+  const cache = { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) + (query.reachNs ?? '') };
   const common = { query, range, seriesMax: ticket.limit, exemplarsMax: ticket.exemplars, cache, signal: run.signal };
   const calls = await queryCalls(context, names, common, run);
   if (calls) {
@@ -53,7 +53,7 @@ export async function queryMetrics(
           ticket.share && query.series.node === 'compare'
             ? { ...query, series: { ...query.series, share: ticket.share } }
             : query,
-        tenants: [joinTenants(tenants)],
+        tenants: [joinTenants(tenants.map((one) => withReach(one, query.reachNs)))],
         hasOtherSpans: tenants.some(({ table }) => table.files.length + table.manifests.length > 0),
       }),
     );
@@ -63,6 +63,9 @@ export async function queryMetrics(
     return toBatch(series, steps.first, steps.stepNs);
   });
 }
+
+const withReach = <T extends SpansOfTenant>(spans: T, reachNs: bigint | undefined): T =>
+  reachNs !== undefined && reachNs < (spans.lookAroundNs ?? latest) ? { ...spans, lookAroundNs: reachNs } : spans;
 
 /** Each series is sent from its first sample to its last. */
 function toBatch(series: readonly SparseSeries[], firstTime: bigint, step: bigint): RecordBatch {

@@ -7,23 +7,23 @@ const nextTurn = () => new Promise((resolve) => setTimeout(resolve));
 const day = 86_400;
 const month = { fromMs: 0, toMs: 30 * day * 1000 };
 
-it('sends counts over weeks one at a time, also after a failure, and other queries at once', async () => {
+it('sends counts over weeks two at a time, also after a failure, and other queries at once', async () => {
   const sent = new Map();
   const get = (_: string, { q }: Record<string, unknown>) =>
     new Promise((_, reject) => sent.set(String(q).split('\n')[0], reject));
   const queued = countQueue();
   const source = () => queued({ ...month, get } as Source);
   const first = spanSteps(source(), 'first', day);
-  void spanSteps(source(), 'second', day);
+  for (const q of ['second', 'third', 'fourth']) void spanSteps(source(), q, day);
   void spanSteps({ ...source(), toMs: day * 1000 }, 'short', 60);
   void findTraces(source(), 'search', 1);
   void spanSteps(source(), 'rolled up\nwith(scan=false)', day);
   await nextTurn();
-  expect([...sent.keys()]).toEqual(['short', 'search', 'rolled up', 'first']);
+  expect([...sent.keys()]).toEqual(['first', 'second', 'short', 'search', 'rolled up']);
   sent.get('first')(new Error('too slow'));
   await expect(first).rejects.toThrow('too slow');
   await nextTurn();
-  expect(sent.has('second')).toBe(true);
+  expect([sent.has('third'), sent.has('fourth')]).toEqual([true, false]);
 });
 
 it.each([

@@ -13,17 +13,22 @@ function isLongCount(...[path, { q, start, end, step }]: Parameters<Source['get'
   return path.startsWith('loki/') && step !== undefined && isLong(length / 1e6);
 }
 
-/** Returns a function that wraps sources. Their counts over long ranges then run one at a time. */
+/** One waits for the store while the other computes. */
+const countsAtOnce = 2;
+
+/** Returns a function that wraps sources. Their counts over long ranges then take turns. */
 export function countQueue(): (source: Source) => Source {
-  let last: Promise<unknown> = Promise.resolve();
+  const waiting: (() => void)[] = [];
+  let running = 0;
   return (source) => ({
     ...source,
-    get<T>(...request: Parameters<Source['get']>): Promise<T> {
+    async get<T>(...request: Parameters<Source['get']>): Promise<T> {
       if (!isLongCount(...request)) return source.get(...request);
-      const response = last.then(() => source.get<T>(...request));
-      // The caller gets the failure from `response`. The next count only waits for its end.
-      last = response.catch(() => {});
-      return response;
+      if (running++ >= countsAtOnce) await new Promise<void>((resolve) => waiting.push(resolve));
+      return source.get<T>(...request).finally(() => {
+        running--;
+        waiting.shift()?.();
+      });
     },
   });
 }

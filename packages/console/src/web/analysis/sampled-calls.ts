@@ -6,7 +6,7 @@ import { hourSeconds } from '../model/time-range.ts';
 import { type Call, loadCalls, noAddress } from './calls.ts';
 import type { Period } from './samples.ts';
 import { type AllRequests, callsStartMs, lastRequestMs, loadRequests, scopeOf } from './services.ts';
-import { type Source, spanCounts } from './source.ts';
+import { type Source, spanCounts, withNearParents } from './source.ts';
 
 const hourMs = hourSeconds * 1000;
 /** Scanning the calls of this many requests takes most of a query's minute. */
@@ -57,7 +57,7 @@ async function loadSampledCalls(
   { period, requests, timed }: { period: Period | undefined; requests: AllRequests; timed?: string },
 ): Promise<SampledCalls> {
   const [sample, hours] = await Promise.all([
-    loadCalls({ ...source, ...period }, timed),
+    loadCalls(period ? withNearParents({ ...source, ...period }) : source, timed),
     // Without the hours, the result is still a sample that says what it has.
     period && loadRolledUp(source).catch(() => undefined),
   ]);

@@ -55,6 +55,16 @@ export const withManySeries = ({ fromMs, toMs, get }: Source): Source => ({
   get: (path, params) => get(path, { ...params, maxSeries: 1_000_000 }),
 });
 
+/** A source for a sample of seconds. The server would otherwise search two hours of files for the spans' parents. */
+export const withNearParents = (source: Source): Source => ({
+  ...source,
+  get: (path, params) =>
+    source.get(
+      path,
+      path.startsWith('api/metrics/') ? { ...params, q: String(params.q).replace(/\)$/, ', reach=5m)') } : params,
+    ),
+});
+
 /** A source that reads what the rules of an owner read. */
 export const asOwner = (source: Source, owner: string | undefined): Source =>
   owner ? { ...source, get: (path, params) => source.get(path, { ...params, as_team: owner }) } : source;

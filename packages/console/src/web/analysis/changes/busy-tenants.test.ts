@@ -24,15 +24,19 @@ async function compare(services: number, { isFailing = false, perSecond = 10 } =
     });
     if (query.includes('parent.kind)'))
       return { series: [seriesOf({ 'resource.service.name': 's0', 'parent.resource.service.name': 's1' }, () => 1)] };
-    if (!/by\((kind|resource.service.name)\)/.test(query) || query.includes('{ kind = consumer')) return {};
+    if (!/by\((kind|resource.service.name(,status(,kind)?)?)\)/.test(query)) return {};
     const errorsOf = (service: number, time: number) =>
       isFailing && service === 0 && time > toMs / 1000 - 300 ? perSecond * step : Number(random() < step / 400);
-    const series = Array.from({ length: services }, (_, i) =>
-      seriesOf({ 'resource.service.name': `s${i}` }, (time) =>
-        query.includes('status = error') ? errorsOf(i, time) : perSecond * step,
-      ),
-    );
-    return { series };
+    const series = Array.from({ length: services }, (_, i) => {
+      const labels = { 'resource.service.name': `s${i}` };
+      if (!query.includes(',status')) return seriesOf(labels, () => perSecond * step);
+      const errors = new Map(times.map((time) => [time, errorsOf(i, time)]));
+      return [
+        seriesOf({ ...labels, status: 'error' }, (time) => errors.get(time)!),
+        seriesOf({ ...labels, status: 'unset' }, (time) => perSecond * step - errors.get(time)!),
+      ];
+    });
+    return { series: series.flat() };
   }
   return { sent, ...(await loadChangedServices({ fromMs: toMs - 900_000, toMs, get } as Source)) };
 }
@@ -54,4 +58,6 @@ it('scans the operations and lines of a large tenant only for the changed servic
   expect([services[0]!.service, isSampled]).toEqual(['s0', true]);
   const scans = sent.filter(({ query }) => /parent\.name|thrown/.test(query));
   expect(scans.map(({ query }) => /=~ ?"(.*?)"/.exec(query)?.[1])).toEqual(Array(4).fill('s0|s1'));
+  const ofParents = sent.filter(({ query }) => query.includes('parent.'));
+  expect(new Set(ofParents.map(({ query }) => query.endsWith('reach=5m)')))).toEqual(new Set([true]));
 });

@@ -5,7 +5,7 @@ import { fittedStep, overviewStep } from '../../model/time-range.ts';
 import { exceptionLines, typeInSpans } from '../exceptions.ts';
 import { filterOf, loadPeerCalls, type PeerCalls } from '../peers.ts';
 import { serviceField } from '../services.ts';
-import type { Source } from '../source.ts';
+import { type Source, withNearParents } from '../source.ts';
 import { type ChangePoint, earlierStepsMin } from './change-point.ts';
 import {
   type Change,
@@ -74,9 +74,17 @@ async function stepOfComparison(source: Source): Promise<number> {
   if (step >= 60 || minutes < minuteStepsMin) return step;
   const end = 60 * Math.floor(source.toMs / 60_000);
   const lastMinute = new Measures(source, [{ start: end - 60, end, step: 60 }]);
-  const counts = await Promise.all([lastMinute.spans('', 'count_over_time()', 'kind'), lastMinute.lines(allLogs)]);
-  const rows = totalOf(counts.flatMap((series) => [...series.values()].map((points) => ({ points }))));
-  return rows * minutes > busyRowsMin ? 60 : step;
+  const rowsOf = (series: Map<string, Points>): number =>
+    minutes * totalOf([...series.values()].map((points) => ({ points })));
+  const spans = rowsOf(await lastMinute.spans('', 'count_over_time()', 'kind'));
+  return spans > busyRowsMin || spans + rowsOf(await lastMinute.lines(allLogs)) > busyRowsMin ? 60 : step;
+}
+
+/** Adds up the series of each service whose other labels pass a test. */
+function byService(series: Map<string, Points>, passes = (..._: string[]) => true): Map<string, Points> {
+  const kept = [...series].filter(([key]) => passes(...valuesOf(key).slice(1)));
+  const groups = Map.groupBy(kept, ([key]) => keyOf(valuesOf(key)[0]));
+  return new Map([...groups].map(([key, own]) => [key, sumOf(own.map(([, points]) => ({ points })))]));
 }
 
 /** The changes that summaries can show: those of each service's requests and log lines. The comparison begins at `fromMs`. */
@@ -84,19 +92,19 @@ export async function loadServiceChanges(source: Source, fromMs = Math.max(0, 2 
   const step = await stepOfComparison({ ...source, fromMs });
   const [start, end] = [Math.floor(fromMs / 1000 / step) * step, Math.ceil(source.toMs / 1000 / step) * step];
   const measures = new Measures(source, [{ start, end, step }]);
-  const [requests, failures, rejections, seconds, calls, failedCalls, waited, lines, errorLines, consumed] =
-    await Promise.all([
-      measures.spans(isRequest, 'count_over_time()', serviceField),
-      measures.spans(`${isRequest} && status = error`, 'count_over_time()', serviceField),
-      measures.spans(isRejected, 'count_over_time()', serviceField),
-      measures.spans(isRequest, 'sum_over_time(duration)', serviceField),
-      measures.spans(isOutgoing, 'count_over_time()', serviceField),
-      measures.spans(`${isOutgoing} && status = error`, 'count_over_time()', serviceField),
-      measures.spans('kind = client', 'sum_over_time(duration)', serviceField),
-      measures.lines(allLogs, 'service_name'),
-      measures.lines(`${allLogs} | ${isErrorLine}`, 'service_name'),
-      measures.spans('kind = consumer', 'count_over_time()', serviceField),
-    ]);
+  const [served, rejections, seconds, sent, waited, lines, errorLines] = await Promise.all([
+    measures.spans(isRequest, 'count_over_time()', serviceField, 'status', 'kind'),
+    measures.spans(isRejected, 'count_over_time()', serviceField),
+    measures.spans(isRequest, 'sum_over_time(duration)', serviceField),
+    measures.spans(isOutgoing, 'count_over_time()', serviceField, 'status'),
+    measures.spans('kind = client', 'sum_over_time(duration)', serviceField),
+    measures.lines(allLogs, 'service_name'),
+    measures.lines(`${allLogs} | ${isErrorLine}`, 'service_name'),
+  ]);
+  const isFailed = (status?: string): boolean => status === 'error';
+  const [requests, failures] = [byService(served), byService(served, isFailed)];
+  const [calls, failedCalls] = [byService(sent), byService(sent, isFailed)];
+  const consumed = byService(served, (_, kind) => kind === 'consumer');
   const allRequests = sumOf([...requests.values()].map((points) => ({ points })));
   const { period, silentSinceMs } = periodWithData({ start, end, step }, [allRequests, ...lines.values()], source.toMs);
   const lengths = measures.lengths(period);
@@ -199,12 +207,12 @@ export async function loadCallChanges(
   const lastMs = Math.min(source.toMs, end * 1000);
   const fromMs = around?.fromMs ?? (Math.max(source.fromMs, start * 1000) + lastMs) / 2;
   const periods = sampledPeriods(found, { fromMs, toMs: around?.toMs ?? lastMs });
-  const measures = new Measures(source, periods);
+  const isSampled = periods.length > 1;
+  const measures = new Measures(isSampled ? withNearParents(source) : source, periods);
   const isCall = `${parentField} != ${serviceField}`;
   const callFields = [serviceField, parentField, 'parent.kind'];
   const lastSample = { ...source, fromMs: periods.at(-1)!.start * 1000, toMs: periods.at(-1)!.end * 1000 };
   const calls = await measures.spans(isCall, 'count_over_time()', ...callFields);
-  const isSampled = periods.length > 1;
   const examined =
     isSampled && found.hasManyServices && suspects.some(Boolean) && patternOfExamined(suspects.filter(Boolean), calls);
   const ofExamined = (condition: string): string =>

@@ -23,7 +23,7 @@ import { ServiceLink } from './requests.tsx';
 import { useDeployments } from './use-deployments.ts';
 
 const [servicesAtFirst, changesOfEach, changesOfOne] = [4, 2, 5];
-/** Finding changes takes ten counts over twice the range. After this time, a long range gives way to its last day. */
+/** Finding changes takes seven counts over twice the range. After this time, a long range gives way to its last day. */
 const patienceMs = 10_000;
 
 const periodOf = ({ fromMs, toMs }: RankedChange) => ({ from: fromMs, to: toMs ?? (view.to === 'now' ? '' : view.to) });
