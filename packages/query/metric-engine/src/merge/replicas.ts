@@ -46,11 +46,29 @@ function endsAt({ all: { timesMs } }: Replica, timeMs: number): boolean {
   return (timesMs[countUpTo(timesMs, timeMs)] ?? Infinity) - timeMs > gapMsMax;
 }
 
-/** Marks the samples of `other` that `preferred` makes needless. */
+/** Marks the samples of `other` that `preferred` makes needless. Only those near its wide gaps need a closer look. */
 function markCovered(preferred: Replica, other: Replica, isCovered: Uint8Array): void {
   const preferredMs = preferred.samples.timesMs;
   const { timesMs } = other.samples;
-  for (let i = 0, next = 0; i < timesMs.length; i++) {
+  let shortestMs = intervalMsMax;
+  for (let i = 1; i < timesMs.length; i++)
+    if (timesMs[i]! - timesMs[i - 1]! < shortestMs) shortestMs = timesMs[i]! - timesMs[i - 1]!;
+  const narrowMs = gapIntervals * shortestMs;
+  let from = 0;
+  for (let first = 0, last = 0; first < preferredMs.length; first = ++last) {
+    while (last + 1 < preferredMs.length && preferredMs[last + 1]! - preferredMs[last]! <= narrowMs) last++;
+    if (last === first) continue;
+    const start = countUpTo(timesMs, preferredMs[first]! - 1);
+    markNearGaps(preferredMs, other, isCovered, from, start);
+    from = countUpTo(timesMs, preferredMs[last]! - 1);
+    isCovered.fill(1, start, from);
+  }
+  markNearGaps(preferredMs, other, isCovered, from, timesMs.length);
+}
+
+function markNearGaps(preferredMs: Float64Array, other: Replica, isCovered: Uint8Array, from: number, to: number): void {
+  const { timesMs } = other.samples;
+  for (let i = from, next = from < to ? countUpTo(preferredMs, timesMs[from]!) : 0; i < to; i++) {
     while (next < preferredMs.length && preferredMs[next]! <= timesMs[i]!) next++;
     const sinceMs = next > 0 ? timesMs[i]! - preferredMs[next - 1]! : Infinity;
     const untilMs = next < preferredMs.length ? preferredMs[next]! - timesMs[i]! : Infinity;

@@ -19,7 +19,9 @@ export type DeltaFunction = (call: RangeCall, from: number, to: number, step: nu
 const isDelta = ({ deltaStartsMs }: SampledSeries, i: number): boolean => !Number.isNaN(deltaStartsMs![i]);
 
 function sumOfFloats({ values, deltaStartsMs }: SampledSeries, from: number, to: number, divisor: number) {
-  let [sum, error, count] = [0, 0, 0];
+  let sum = 0;
+  let error = 0;
+  let count = 0;
   for (let i = from; i < to; i++) {
     if (Number.isNaN(deltaStartsMs![i])) continue;
     const before = sum;

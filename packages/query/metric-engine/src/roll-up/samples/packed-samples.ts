@@ -202,6 +202,11 @@ export class SampleUnpacker {
     if (planes === 0 && scale === 1) for (let i = from + 1; i < to; i++) into[i] = whole += least;
     else if (planes === 1 && scale === 1)
       for (let i = from + 1, at = this.#at; i < to; i++) into[i] = whole += least + bytes[at++]! * unit;
+    else if (planes === 2)
+      for (let i = from + 1, at = this.#at; i < to; i++, at++) {
+        whole += least + (bytes[at]! | (bytes[at + stride]! << 8)) * unit;
+        into[i] = whole / scale;
+      }
     else
       for (let i = from + 1, at = this.#at; i < to; i++, at++) {
         let units = 0;

@@ -8,7 +8,6 @@ import { mergeFamilies, mixedSenders, type Part } from '../../merge/merge-family
 import { orderOf, sortSamples } from '../../merge/merge-samples.ts';
 import { tooManySamples } from '../../select/plan.ts';
 import type { MetricStore } from '../../select/point-groups.ts';
-import { isIncreasing } from '../../select/stream-samples.ts';
 import { countHours, spanOf } from '../cell.ts';
 import { labelOfColumn } from '../segment.ts';
 import { isUsedColumn, labelSetsIn } from '../select-rows.ts';
@@ -51,6 +50,13 @@ const hoursOf = ({ rows, hours }: WantedRows, position: number): number =>
 
 const replicaOf = ({ block: { rows }, position }: Member): string =>
   rows.replicas?.names[rows.replicas.numbers[position]!] ?? '';
+
+/** Whether each row's hours follow those of the row before. */
+const areInOrder = (members: readonly Member[]): boolean =>
+  members.every(({ block, hours }, i) => {
+    const before = members[i - 1];
+    return !before || before.block.firstHour < block.firstHour || before.hours < (hours & -hours);
+  });
 
 const isPlain = (labels: Labels): boolean =>
   labels.every((name, i) => i % 2 === 1 || !isBoundName(name) || plainBound(labels[i + 1]!) === labels[i + 1]);
@@ -198,7 +204,7 @@ export class PackedSeries {
       const [{ siblings }, { position, series }, replica] = [own[0]!.block.rows, own[0]!, replicaOf(own[0]!)];
       const isVerbatim = streams.size === 1 || sendersOf(series, replica) === 1;
       return {
-        series: isIncreasing(copy.timesMs) ? copy : sortSamples(copy, orderOf(copy.timesMs), onConflict),
+        series: areInOrder(own) ? copy : sortSamples(copy, orderOf(copy.timesMs), onConflict),
         stream: {
           selected: { metric: { isDelta: !!copy.deltaStartsMs, isVerbatim } },
           replica,
