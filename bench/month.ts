@@ -51,7 +51,7 @@ export async function main(args: string[]): Promise<void> {
   const end = hour * Math.floor(Date.now() / 1000 / hour) + 60 * Number(values.minute);
   const byPart = casesOf(end, days, values.reads || values.requests);
   const parts = values.path ? [] : values.parts.split(',');
-  const known = ['maintain', ...Object.keys(byPart), 'narrow', 'operations'];
+  const known = ['maintain', 'merge', ...Object.keys(byPart), 'narrow', 'operations'];
   const unknown = parts.find((part) => !known.includes(part));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"; --parts takes ${known.join(', ')}`);
   const signals = allSignals.filter((signal) => values.signals.split(',').includes(signal));
@@ -61,7 +61,8 @@ export async function main(args: string[]): Promise<void> {
 
   const tables: CopiedTable[] = [];
   for (const signal of signals) {
-    if (!parts.includes('maintain') && !cases.some((one) => one.signals.includes(signal))) continue;
+    const isMerged = signal === 'metrics' && parts.includes('merge');
+    if (!parts.includes('maintain') && !isMerged && !cases.some((one) => one.signals.includes(signal))) continue;
     const original = await openOriginal(dir, signal);
     await rebuild(original, values.rebuild.split(','));
     const rollUps = await rollUpsOf(original, new RegExp(values.segments));
@@ -75,6 +76,8 @@ export async function main(args: string[]): Promise<void> {
     );
   }
   if (parts.includes('maintain')) printTable(costsOf(tables));
+  const ofMetrics = tables.find(({ original }) => original.signal === 'metrics');
+  if (ofMetrics && parts.includes('merge')) printTable(await (await import('./month/merge-day.ts')).mergeDay(ofMetrics));
   if (cases.length > 0) {
     const profile = values.profile ? userPath(values.profile) : undefined;
     const stage = {

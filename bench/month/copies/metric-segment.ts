@@ -58,13 +58,13 @@ function encodePadded(part: PartInput, size: number): Buffer {
   return bytes;
 }
 
-async function layOut(path: string) {
+async function layOut(path: string, spare: number) {
   const { directory } = await openSegment(fileContent(path));
   const partAt = ({ start, end }: Place): Part => new Part(readRange(path, start + 4, end));
   const pieces: Piece[] = [];
   let at = 0;
   const add = ({ start, end }: Place, change?: Piece['change']): number => {
-    const size = change ? Math.ceil(1.05 * (end - start)) + 64 : end - start;
+    const size = change ? Math.ceil(spare * (end - start)) + 64 : end - start;
     const last = pieces.at(-1);
     if (last?.end === start && !last.change && !change)
       pieces[pieces.length - 1] = { ...last, end, size: last.size + size };
@@ -100,9 +100,13 @@ async function layOut(path: string) {
   };
 }
 
-/** Returns a function that gives the segment of a day. @param dir keeps the parts that have been made */
-export async function openMetricSegment(path: string, dir: string): Promise<(day: number) => ByteReader> {
-  const { pieces, size, tail } = await layOut(path);
+/**
+ * Returns a function that gives the segment of a day.
+ * @param dir keeps the parts that have been made
+ * @param spare the factor by which a changed part may grow
+ */
+export async function openMetricSegment(path: string, dir: string, spare = 1.05): Promise<(day: number) => ByteReader> {
+  const { pieces, size, tail } = await layOut(path, spare);
   return (day) => {
     const contentOf = ({ start, end, size, change }: Piece): ByteReader =>
       change

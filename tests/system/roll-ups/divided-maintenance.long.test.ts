@@ -8,6 +8,7 @@ import { createRestCatalogClient } from '@signaldb/iceberg';
 import { hoursOfSegment } from '../../../packages/storage/side-files/src/day-index/index.ts';
 import { parseRoot, rootNameOf } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { type Cluster, startCluster } from '../cluster.ts';
+import { signaldbCommand } from '../signaldb-command.ts';
 import { attributesOf, sendOtlp } from '../teams/rows.ts';
 import { firstAnswer, patientQueries, until } from '../until.ts';
 
@@ -39,13 +40,9 @@ function spansOf(request: number): object {
   };
 }
 
-const metadataOf = async () =>
-  (
-    await createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}` }).loadTable(
-      'default',
-      'traces',
-    )
-  ).metadata;
+const catalogUri = () => `http://127.0.0.1:${cluster.ports.flowctlHttp}`;
+const catalog = () => createRestCatalogClient({ uri: catalogUri() });
+const metadataOf = async () => (await catalog().loadTable('default', 'traces')).metadata;
 
 /** The hours of the day that have all kinds of roll-ups. */
 async function rolledUp(): Promise<number[]> {
@@ -63,7 +60,7 @@ async function countsByHour(): Promise<number[]> {
   return series[0].samples.flatMap(({ value }: { value?: number }) => value || []);
 }
 
-it('leaves every third hour to the third writer, until that is killed', async () => {
+it('leaves every third hour to the third writer, until that is killed beside erase and retention', async () => {
   const off = '--writer-maintenance-interval-ms=0';
   await restart(1, { writer: [off] });
   for (let request = 0; request < requests; request++)
@@ -82,6 +79,17 @@ it('leaves every third hour to the third writer, until that is killed', async ()
   expect(new Set(first.map((hour) => hour % 3)).size).toBe(2);
 
   await cluster.remove('writer-3');
-  await until(rolledUp, ({ length }) => length === hours, 400_000);
-  expect(await firstAnswer(countsByHour)).toEqual(Array(hours).fill((requests * spansPerRequest) / hours));
+  // The first hour's spans end at its second 3,000.
+  const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3010}s` };
+  await catalog().commitTable('default', 'traces', { requirements: [], updates: [{ action: 'set-properties', updates }] });
+  await signaldbCommand(
+    cluster,
+    ...['erase', 'default', 'traces', "name = 'get 3'", '--yes', '--writer-delete-grace-ms', '0'],
+    ...['--store-url', cluster.store, '--flight-url', `grpc://127.0.0.1:${cluster.ports.routerFlight}`],
+    ...['--control-plane-catalog-uri', catalogUri()],
+  );
+  await until(rolledUp, (found) => found.length === hours - 1 && !found.includes(0), 400_000);
+  const kept = (requests * spansPerRequest * 19) / 20 / hours;
+  expect(await firstAnswer(countsByHour)).toEqual(Array(hours - 1).fill(kept));
+  expect((await metadataOf()).snapshots.at(-1)?.summary['total-records']).toBe(`${kept * (hours - 1)}`);
 }, 1_200_000);
