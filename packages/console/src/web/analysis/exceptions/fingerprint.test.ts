@@ -1,5 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { fingerprintOf, hasSignature, messagePattern } from './fingerprint.ts';
+// Recorded from an HTTP server with OpenTelemetry's SDK 1.48 for Go.
+import goStacks from './go-stacks.json' with { type: 'json' };
 
 const lines = (...texts: string[]) => texts.join('\n');
 
@@ -106,6 +108,10 @@ it.each([
   ],
   ["Go's panic", goPanic('main.(*Cart).First(...) /app/cart.go:4'), 'main.(*Cart).First', ''],
   ["Go's RecordError", goRecorded, 'github.com/acme/shop/api.Checkout', ''],
+  ["a real Go panic, with -trimpath", goStacks.first, 'main.(*Cart).First', ''],
+  ['a real nil pointer', goStacks.owner, 'main.(*Cart).Owner', ''],
+  ['a real wrapped error', goStacks.wrapped, 'main.main.func1', ''],
+  ['a real cause of pkg/errors', goStacks.cause, 'main.load', ''],
   ['only libraries', 'Error: x\n    at TCP.done (node:net:1:2)', undefined, ''],
   ['prose', 'it failed\n  at noon', undefined, ''],
 ])('finds the frame and the cause in %s, and its signatures find it', (_, stack, name, cause) => {
