@@ -27,7 +27,7 @@ export async function main(args: string[]): Promise<void> {
       dir: text(join(cacheDir, 'month')),
       days: text('30'),
       latency: text('30'),
-      parts: text('maintain,recent,month,year,steps,panels,console,narrow'),
+      parts: text('maintain,recent,month,year,steps,panels,console,views,narrow'),
       // Only the queries whose names match this regular expression.
       only: text(''),
       minute: text(`${new Date().getUTCMinutes()}`),

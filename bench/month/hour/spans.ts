@@ -52,6 +52,22 @@ function writeAttribute(wire: WireWriter, field: number, key: string, value: str
   wire.close(attribute);
 }
 
+/** The event of a failed request. Each route has a bug of its own, below the same frames of a library. */
+function writeException(wire: WireWriter, route: string): void {
+  const handler = route.slice(route.lastIndexOf('/') + 1);
+  const message = `Cannot read properties of undefined (reading '${handler}')`;
+  const frames = [
+    `${handler} (/app/src/routes/${handler}.js:27:19)`,
+    ...listOf(8, (i) => `next (/app/node_modules/express/lib/router/index.js:${100 + 31 * i}:13)`),
+  ];
+  const event = wire.open(11);
+  writeText(wire, 2, 'exception');
+  writeAttribute(wire, 3, 'exception.type', 'TypeError');
+  writeAttribute(wire, 3, 'exception.message', message);
+  writeAttribute(wire, 3, 'exception.stacktrace', [`TypeError: ${message}`, ...frames].join('\n    at '));
+  wire.close(event);
+}
+
 function shapeOf(service: number, kind: number, name: string, isFailed: boolean, attributes: Attributes): Shape {
   const wire = new WireWriter(256);
   writeText(wire, 5, name);
@@ -59,6 +75,7 @@ function shapeOf(service: number, kind: number, name: string, isFailed: boolean,
   if (isFailed) wire.bytes(15, Uint8Array.of(0x18, 2));
   for (const [key, value] of Object.entries(attributes)) writeAttribute(wire, 9, key, value);
   const route = attributes['http.route'] as string | undefined;
+  if (route && isFailed) writeException(wire, route);
   return { service: `svc-${service}`, name, isServer: kind === server, isFailed, fields: wire.written, route };
 }
 
@@ -70,6 +87,15 @@ const httpOf = (method: string, code: number): Attributes => ({
   'http.request.method': method,
   'http.response.status_code': code,
 });
+
+/** Every twentieth service calls a language model. */
+const chat: Attributes = {
+  'gen_ai.operation.name': 'chat',
+  'gen_ai.request.model': 'small',
+  'gen_ai.usage.input_tokens': 800,
+  'gen_ai.usage.output_tokens': 120,
+  'server.address': 'models.example.com',
+};
 
 const shapes = listOf(services, (service) => ({
   served: listOf(12, (route) => {
@@ -86,10 +112,14 @@ const shapes = listOf(services, (service) => ({
   }),
   statements: listOf(6, (table) => {
     const operation = table % 2 ? 'UPDATE' : 'SELECT';
+    if (table === 5 && service % 20 === 3)
+      return [false, true].map((isFailed) => shapeOf(service, client, 'chat small', isFailed, chat));
+    const text = table % 2 ? `UPDATE t${table} SET seen = $1` : `SELECT id, name, price FROM t${table}`;
     return [false, true].map((isFailed) =>
       shapeOf(service, client, `${operation} t${table}`, isFailed, {
         'db.system.name': 'postgresql',
         'db.operation.name': operation,
+        'db.query.text': `${text} WHERE id = $2`,
         'server.address': `db-${service % 30}`,
       }),
     );

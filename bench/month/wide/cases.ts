@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { draw } from '../../console/draw.ts';
+import { cluster } from '../../fleet/logs/lines.ts';
 import { uncompressed } from '../../kit/sender.ts';
 import type { Original } from '../copies/original.ts';
 import type { Signal } from '../hour/ingest.ts';
@@ -42,7 +43,7 @@ const caseOf = (name: string, { signal, path, check }: Query): Case => ({
     },
 });
 
-const pageOf = (name: string, link: string, { start, end }: Range, printsRequests: boolean): Case => ({
+const pageOf = (name: string, link: string, { start, end }: Range, printsRequests: boolean, content = 'tbody tr'): Case => ({
   name,
   signals: ['traces', 'logs', 'metrics'],
   workOn:
@@ -63,7 +64,7 @@ const pageOf = (name: string, link: string, { start, end }: Range, printsRequest
         .on('request', (request) => print('asked', request.url()))
         .on('response', (response) => print('got', response.url()));
       const { completeMs, problems } = await Promise.race([
-        draw(tab, `#/${link}&from=${1000 * start}&to=${1000 * end}`, 'tbody tr'),
+        draw(tab, `#/${link}&from=${1000 * start}&to=${1000 * end}`, content),
         sleep(pageMsMax, { completeMs: pageMsMax, problems: ['the page is incomplete'] }, { ref: false }),
       ]);
       if (printsRequests) await tab.page.screenshot({ path: join(tmpdir(), `${name.replace(/\W+/g, '-')}.png`) });
@@ -71,6 +72,14 @@ const pageOf = (name: string, link: string, { start, end }: Range, printsRequest
       return { ms: completeMs, check: () => assert.deepEqual([...problems, ...gaps], []) };
     },
 });
+
+const ofJob = `job="${cluster.namesOf(10, 0).job}"`;
+/** A path, its parameters, and an element of its content. A service's page has its statements and its calls to models. */
+const views: Readonly<Record<string, readonly [string, Record<string, string>, string]>> = {
+  "a service's exceptions": ['exceptions', { service: 'svc-3' }, '.exception'],
+  'what is different': ['traces', { service: 'svc-3', show: 'differences' }, '.differences'],
+  "a service's metrics": ['metrics', { target: ofJob, filter: ofJob }, '.metric-grid li'],
+};
 
 /** Any request. `START` and `END` in its path stand for the range. */
 export function customCase(path: string, end: number, days: number): Case {
@@ -95,6 +104,9 @@ export function casesOf(end: number, days: number, printsRequests: boolean): Rea
     year: named(`${metricDays} days`, rateQueries(last(metricDays * day), hour)),
     steps: [1, 7].map((count) =>
       caseOf(`${24 * count} hours: CPU by namespace, at steps of 5 minutes`, cpuByNamespace(last(count * day), 300)),
+    ),
+    views: Object.entries(views).map(([title, [path, parameters, content]]) =>
+      pageOf(`an hour: ${title}`, `${path}?${new URLSearchParams(parameters)}`, last(hour), printsRequests, content),
     ),
     panels: panelCases(end, printsRequests),
     console: Object.entries(pageRanges).flatMap(([title, seconds]) => [
