@@ -12,7 +12,7 @@ import {
   hasAllWords,
   loadAlerts,
   loadChangedServices,
-  loadDifferences,
+  loadDifferencesInRange,
   loadExample,
   loadExceptions,
   loadFilterValues,
@@ -218,7 +218,7 @@ const differences = defineTool(
   async (call, { spans, selection }) => {
     const own = selection === 'failed' ? failedSpans : selection.replace(/^\s*\{(.*)\}\s*$/s, '$1').trim();
     const condition = selection === 'slow' ? await slowSpans(call, spans) : own;
-    const { selected, others, differences, message, sample, operations } = await loadDifferences(
+    const { selected, others, differences, message, sample, sampledIn, operations } = await loadDifferencesInRange(
       call,
       spans,
       { condition },
@@ -228,7 +228,8 @@ const differences = defineTool(
       ...{ link: call.link('traces', { q: spans, show: 'differences', select: condition }), note: message },
       ...{ selection: condition, selectedSpans: selected, otherSpans: others },
       ...(operations.length > 0 && { comparedWithin: operations }),
-      ...(sample && { sampledSpans: sample, sampledIn: periodsOf([call]) }),
+      ...(sample && { sampledSpans: sample }),
+      ...((sample || sampledIn) && { sampledIn: periodsOf([sampledIn ?? call]) }),
       differences: differences.slice(0, 30).map(({ filter, selectedShare, otherShare, isBound }) => ({
         ...{ filter, selectedShare: rounded(selectedShare) },
         [isBound ? 'otherShareAtMost' : 'otherShare']: rounded(otherShare),

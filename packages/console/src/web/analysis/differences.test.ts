@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { loadDifferences } from './differences.ts';
+import { loadDifferences, loadDifferencesInRange } from './differences.ts';
 import type { Source } from './source.ts';
 
 /** The name of some equal spans, their number, whether they have failed, and their attributes. */
@@ -48,4 +48,22 @@ it.each<[string, Spans[], string[], string[]]>([
 ])('finds what sets failures apart if they are %s', async (_, spans, values, operations) => {
   const found = await loadDifferences(sourceOf(spans), '{}', { condition: 'status = error' });
   expect([found.differences.map(({ value }) => value), found.operations]).toEqual([values, operations]);
+});
+
+it.each([
+  [600_000, false, { fromMs: 1_140_000, toMs: 1_200_000 }],
+  [600_000, true, undefined],
+  [6000, false, undefined],
+])('with %d spans a minute, and isWhole %p, compares within %j', async (perMinute, isWhole, expected) => {
+  const compared = new Set<string>();
+  async function get(path: string, params: { q: string; start: number; end: number }) {
+    if (params.q.includes('compare(')) compared.add(`${params.start} ${params.end}`);
+    if (!path.endsWith('query_range')) return sourceOf(requests).get(path, params);
+    const valueOf = (minute: number) => (params.q.startsWith('{}') ? perMinute : minute === 20 ? 500 : 3);
+    const samples = Array.from({ length: 60 }, (_, i) => ({ timestampMs: 60_000 * (i + 1), value: valueOf(i + 1) }));
+    return { series: [{ samples }] };
+  }
+  const hour = { fromMs: 0, toMs: 3_600_000, get } as Source;
+  const { sampledIn } = await loadDifferencesInRange(hour, '{ name != "" }', { condition: 'status = error' }, isWhole);
+  expect([sampledIn, ...compared]).toEqual([expected, expected ? '1140 1200' : '0 3600']);
 });

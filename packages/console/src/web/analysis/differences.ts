@@ -1,10 +1,12 @@
 // "What is different?": ranks the values that TraceQL's compare() counts in a selection of spans and in the others.
 import { quote, withFilters, withoutStrings } from '../model/queries.ts';
+import { sumOf as sumOfSeries } from '../model/series.ts';
 import { type AnyValue, type Attributes, valueText } from '../model/traces/span-tree.ts';
 import { conditionOf } from './conditions.ts';
-import type { Period } from './samples.ts';
+import { type Period, samplePeriod } from './samples.ts';
 import { serviceField } from './services.ts';
-import { type Source, spanTotals, unixNs } from './source.ts';
+import { type Source, spanCounts, spanTotals, unixNs } from './source.ts';
+import { loadSpanRows, sampledSpansMax, summaryStep } from './span-scans.ts';
 
 export interface Selection {
   /** A condition of TraceQL, without braces. Empty for all spans. */
@@ -192,6 +194,26 @@ export async function loadDifferences(source: Source, spans: string, selection: 
     differences: rankDifferences(totals, ignored, seen ?? sample).differences,
     operations: isAlike ? [...new Set(parts.map(({ name }) => name))] : [],
   };
+}
+
+/** Each operation's comparison reads the spans of all services. */
+const comparedRowsMax = sampledSpansMax / 4;
+
+/**
+ * The same for any range. Unless `isWhole`, one with too many spans is compared only in `sampledIn`, around the minute
+ * with the most selected spans. A selection of a period is compared with the whole range.
+ */
+export async function loadDifferencesInRange(source: Source, spans: string, selection: Selection, isWhole: boolean) {
+  const sampledIn = isWhole || selection.period ? undefined : await comparedPeriod(source, spans, selection.condition);
+  return { ...(await loadDifferences({ ...source, ...sampledIn }, spans, selection, isWhole)), sampledIn };
+}
+
+async function comparedPeriod(source: Source, spans: string, condition: string): Promise<Period | undefined> {
+  const options = { rows: await loadSpanRows(source), stepSeconds: summaryStep(source), wanted: new Map() };
+  if (!samplePeriod(source, { ...options, rowsMax: sampledSpansMax })) return undefined;
+  const query = `${withFilters(spans, [condition])}\n| count_over_time()`;
+  const wanted = sumOfSeries((await spanCounts(source, query, options.stepSeconds)).series);
+  return samplePeriod(source, { ...options, wanted, rowsMax: comparedRowsMax });
 }
 
 export const failedSpans = 'status = error';

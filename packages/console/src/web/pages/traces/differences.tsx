@@ -1,5 +1,5 @@
 // "What is different?" The URL's `select` is a condition, `slow`, or empty for failed spans. `during` is a dragged period.
-import { type Difference, failedSpans, loadDifferences, slowSpans } from '../../analysis/differences.ts';
+import { type Difference, failedSpans, loadDifferencesInRange, slowSpans } from '../../analysis/differences.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, select } from '../../client/view.ts';
@@ -32,7 +32,7 @@ export function Differences({ spans }: { spans: string }) {
     async (signal) => {
       const source = sourceOf(signal);
       const condition = chosen === 'slow' ? await slowSpans(source, spans) : chosen || failedSpans;
-      return { condition, ...(await loadDifferences(source, spans, { condition, period }, isWhole)) };
+      return { condition, ...(await loadDifferencesInRange(source, spans, { condition, period }, isWhole)) };
     },
     [spans, chosen, period, isWhole],
   );
@@ -67,9 +67,10 @@ export function Differences({ spans }: { spans: string }) {
         </span>
       </div>
       <Loaded load={load}>
-        {({ differences, message, sample }) => (
+        {({ differences, message, sample, sampledIn }) => (
           <>
-            {sample && (
+            {sampledIn && <SampleNotice what="the spans" periods={[sampledIn]} />}
+            {sample && !sampledIn && (
               <SampleNotice
                 what={`${formatCount(sample.selected, 'selected span')} and ${formatCount(sample.others, 'other')}`}
               />
