@@ -100,6 +100,7 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     storeFlags: [],
     environment: () => settings,
     network: { addressOf: () => '127.0.0.1', launcher: () => launcher },
+    onLine: (_, line) => void (line.includes('"level":"error"') && console.error(line)),
   });
   const { ports, stop: end } = cluster;
   const env: NodeJS.ProcessEnv = { ...process.env, ...settings, SIGNALDB_OPS_PORT: String(ports.ops.acceptor) };

@@ -30,7 +30,9 @@ export type Work = (system: System) => Promise<{ readonly ms: number; check(): v
 
 export const figureTitles = ['ms', 'CPU ms', 'requests', 'MB', 'peak MiB', 'requests of the start'];
 
-/** Sends a span, a line and a sample of this moment. */
+let sentRounds = 0;
+
+/** Sends a span, a line and a sample of this moment, and a span that is up to three hours late. */
 async function sendRows({ otlpHttpUrl }: System): Promise<void> {
   const time = `${Date.now()}000000`;
   const resource = {
@@ -38,13 +40,15 @@ async function sendRows({ otlpHttpUrl }: System): Promise<void> {
   };
   const ids = { traceId: time.padStart(32, 'a'), spanId: time.slice(0, 16) };
   const span = { ...ids, name: arriving, startTimeUnixNano: time, endTimeUnixNano: time };
+  const lateTime = `${Date.now() - (1 + (++sentRounds % 3)) * 3_500_000}000000`;
+  const late = { ...span, traceId: time.padStart(32, 'b'), startTimeUnixNano: lateTime };
   const post = (signal: string, body: object) =>
     postUntilAccepted(
       `${otlpHttpUrl}/v1/${signal}`,
       { 'content-type': 'application/json' },
       Buffer.from(JSON.stringify(body)),
     );
-  await post('traces', { resourceSpans: [{ resource, scopeSpans: [{ spans: [span] }] }] });
+  await post('traces', { resourceSpans: [{ resource, scopeSpans: [{ spans: [span, late] }] }] });
   await post('logs', {
     resourceLogs: [
       { resource, scopeLogs: [{ logRecords: [{ timeUnixNano: time, body: { stringValue: arriving } }] }] },
