@@ -54,6 +54,14 @@ export async function main(args: string[]): Promise<void> {
   const known = ['maintain', 'merge', ...Object.keys(byPart), 'narrow', 'operations'];
   const unknown = parts.find((part) => !known.includes(part));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"; --parts takes ${known.join(', ')}`);
+  // These search for traces, which the stand-ins for the index of ids lack. So they get tables without that index.
+  const { searching = [], others = [] } = Object.groupBy(parts, (part) =>
+    ['panels', 'console', 'views'].includes(part) ? 'searching' : 'others',
+  );
+  if (searching.length > 0 && others.length > 0) {
+    for (const own of [others, searching]) await main([...args, '--parts', own.join()]);
+    return;
+  }
   const signals = allSignals.filter((signal) => values.signals.split(',').includes(signal));
   const cases = (
     values.path ? [customCase(values.path, end, days)] : parts.flatMap((part) => byPart[part] ?? [])
@@ -72,6 +80,7 @@ export async function main(args: string[]): Promise<void> {
         rollUps,
         Math.floor(end / hour),
         signal === 'metrics' ? Math.max(days, metricDays) : days,
+        searching.length === 0,
       ),
     );
   }

@@ -33,6 +33,8 @@ export interface IndexOptions {
   /** By their paths. The files begin at midnight. */
   readonly manifests: ReadonlyMap<string, readonly ListedFile[]>;
   readonly presentHour: number;
+  /** Whether it has segments of trace ids. */
+  readonly hasIds: boolean;
   /** Adds an object to the index's directory. */
   serve(name: string, title: string, open: () => Promise<ByteReader>): void;
 }
@@ -110,7 +112,7 @@ export function serveIndex(options: IndexOptions): string {
   const root = encodeRoot({
     segments: idSegments(
       options,
-      withIds.flatMap(({ files }) => files),
+      options.hasIds ? withIds.flatMap(({ files }) => files) : [],
     ),
     // No span takes a second.
     manifests: Object.fromEntries(withIds.map(({ id, files }) => [id, (files.at(-1)!.hour + 1) * hourMs + 1000])),

@@ -136,6 +136,7 @@ export async function copyTable(
   rollUps: readonly RollUps[],
   presentHour: number,
   days: number,
+  hasIds: boolean,
 ): Promise<CopiedTable> {
   const objects = new Map<string, { readonly title: string; open(): Promise<ByteReader> }>();
   const serve = (name: string, title: string, open: () => Promise<ByteReader>) =>
@@ -157,7 +158,7 @@ export async function copyTable(
       own.flatMap((hour) => listedFilesOf(original, hour)),
     );
   }
-  const rootName = serveIndex({ original, rollUps, manifests: listed, presentHour, serve });
+  const rootName = serveIndex({ original, rollUps, manifests: listed, presentHour, hasIds, serve });
   const metadata = metadataOf(original, hours.length, 'list.avro', rootName);
   serve('list.avro', 'manifest list', async () =>
     bytesReader(await writeManifestList({ snapshotId, sequenceNumber: 1, manifests })),
