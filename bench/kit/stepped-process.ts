@@ -63,7 +63,10 @@ function trackTimers(): () => void {
   return () => {
     sweep();
     for (const [timer, ms] of [...dueMs].sort((a, b) => a[1] - b[1])) {
-      timer._idleTimeout = Math.max(1, Math.ceil(ms - performance.now()));
+      const leftMs = Math.max(1, Math.ceil(ms - performance.now()));
+      // Node keeps a list for each distinct delay until that has passed, which would look like a leak.
+      const unitMs = leftMs < 10_000 ? 1 : 10 ** Math.floor(Math.log10(leftMs) - 1);
+      timer._idleTimeout = Math.ceil(leftMs / unitMs) * unitMs;
       refresh.call(timer);
     }
   };
