@@ -185,10 +185,13 @@ it('has a query for each message with special characters', async () => {
 
 it('samples a large tenant, says so, and still finds the old and the new bugs', async () => {
   const samples = times(7, (i) => ({ timestampMs: fromMs + (i + 1) * 60_000, value: 650_000 }));
+  const paths: string[] = [];
   const large: Source = {
     ...source,
-    get: async (path, params) =>
-      String(params.q).startsWith('{} |') ? ({ series: [{ samples }] } as never) : source.get(path, params),
+    async get(path, params) {
+      paths.push(path);
+      return String(params.q).startsWith('{} |') ? ({ series: [{ samples }] } as never) : source.get(path, params);
+    },
   };
   const { groups, sample } = await loadExceptions(large, 'storm', false);
   expect(sample).toHaveLength(3);
@@ -196,6 +199,9 @@ it('samples a large tenant, says so, and still finds the old and the new bugs', 
     { frame: { name: 'checkout' }, count: expect.closeTo(300, -2), isEstimate: true },
     { frame: { name: 'convert' }, isEstimate: true },
   ]);
+  const [example] = groups[0]!.occurrences;
+  expect(await findTraces(source, `{ trace:id = "${example!.traceId}" && span:id = "${example!.spanId}" }`, 1)).toHaveLength(1);
+  expect(paths).not.toContain('api/search');
   expect(await loadStatements(large, 'orders', false)).toMatchObject({
     statements: [],
     sample: [{ fromMs: fromMs + 240_000, toMs: fromMs + 420_000 }],

@@ -22,6 +22,7 @@ import {
   type Source,
   seriesOfMatrix,
   spanCounts,
+  spanSteps,
   unixNs,
 } from '../source.ts';
 import { loadSpanRows, spansetsOf, summaryStep } from '../span-scans.ts';
@@ -77,7 +78,7 @@ export interface Signal {
 
 type Scope = Partial<Pick<ExceptionKey, 'service' | 'type'>>;
 
-const [trendSteps, windowTracesMax] = [120, 40];
+const [trendSteps, windowSpansMax] = [120, 200];
 const versionField = 'resource.service.version';
 
 /** A span with several exceptions has a list as its label. */
@@ -95,21 +96,43 @@ export const typesIn = (label: string): string[] => [...new Set(listIn(label))];
 
 const groupedFields = [versionField, ...Object.values(spanFields)];
 
-function occurrencesIn(trace: FoundTrace): Occurrence[] {
-  return spansetsOf(trace, groupedFields).flatMap(({ values, span, matched, traceId }) => {
-    const [version = '', service = '', typeLabel = '', messageLabel = '', stackLabel = ''] = values;
-    const types = listIn(typeLabel);
-    const [messages, stacks] = [messageLabel, stackLabel].map((label) => (types.length > 1 ? listIn(label) : [label]));
-    return types.map((type, i) => {
-      // A list is shorter if some of the events lack the attribute.
-      const stack = stacks!.length === types.length ? stacks![i] : stacks!.find((one) => one.includes(type));
-      const message = messages!.length === types.length ? messages![i] : messages!.find((one) => stack?.includes(one));
-      return {
-        ...{ service, version, type, message: message ?? '', stack: stack ?? '', traceId, spanId: span.spanID },
-        ...{ id: `${traceId} ${span.spanID}`, timeMs: msOfNs(span.startTimeUnixNano), records: matched },
-      };
-    });
+type Place = Pick<Occurrence, 'traceId' | 'spanId' | 'timeMs' | 'records'>;
+
+/** @param values those of `groupedFields` */
+function occurrencesOf(values: readonly string[], place: Place): Occurrence[] {
+  const [version = '', service = '', typeLabel = '', messageLabel = '', stackLabel = ''] = values;
+  const types = listIn(typeLabel);
+  const [messages, stacks] = [messageLabel, stackLabel].map((label) => (types.length > 1 ? listIn(label) : [label]));
+  return types.map((type, i) => {
+    // A list is shorter if some of the events lack the attribute.
+    const stack = stacks!.length === types.length ? stacks![i] : stacks!.find((one) => one.includes(type));
+    const message = messages!.length === types.length ? messages![i] : messages!.find((one) => stack?.includes(one));
+    const id = `${place.traceId} ${place.spanId}`;
+    return { ...place, service, version, type, message: message ?? '', stack: stack ?? '', id };
   });
+}
+
+const occurrencesIn = (trace: FoundTrace): Occurrence[] =>
+  spansetsOf(trace, groupedFields).flatMap(({ values, span, matched: records, traceId }) =>
+    occurrencesOf(values, { traceId, spanId: span.spanID, timeMs: msOfNs(span.startTimeUnixNano), records }),
+  );
+
+/**
+ * The occurrences in a short window, each at the end of its second. A search would also look each trace up in two hours
+ * of files. If there are too many, those with the least trace ids are a fair sample.
+ */
+async function scanWindow(source: Source, key: Partial<ExceptionKey>): ReturnType<Signal['find']> {
+  const limited: Source = { ...source, get: (path, params) => source.get(path, { ...params, maxSeries: windowSpansMax }) };
+  const query = `${exceptionSpans(key)} | count_over_time() by(trace:id, span:id, ${groupedFields.join(', ')})`;
+  const { series, message } = await spanSteps(limited, query, fittedStep(source, trendSteps));
+  const occurrences = series.flatMap(({ labels, points }) => {
+    const values = groupedFields.map((field) => (labels[field] === 'nil' ? '' : (labels[field] ?? '')));
+    const [time] = [...points].find(([end, count]) => count > 0 && end * 1000 > source.fromMs) ?? [];
+    if (time === undefined) return [];
+    const ids = { traceId: labels['trace:id']!.padStart(32, '0'), spanId: labels['span:id']! };
+    return occurrencesOf(values, { ...ids, timeMs: Math.min(time * 1000, source.toMs), records: 1 });
+  });
+  return { occurrences: occurrences.filter(({ type }) => type === (key.type ?? type)), hasMore: message !== undefined };
 }
 
 /** The newest occurrences in spans. With `isOldest`, the oldest, and the number of all traces that have one. */
@@ -147,9 +170,7 @@ export async function spanSignal(source: Source, scope: Scope, isWhole: boolean)
     async find(spanMatch, limit) {
       if (windows.length === 0) return searchSpans(read, { ...scope, spanMatch }, limit);
       const found = await Promise.all(
-        windows.map(({ fromMs, toMs }) =>
-          searchSpans({ ...source, fromMs, toMs }, { ...scope, spanMatch }, windowTracesMax),
-        ),
+        windows.map(({ fromMs, toMs }) => scanWindow({ ...source, fromMs, toMs }, { ...scope, spanMatch })),
       );
       return { occurrences: found.flatMap((one) => one.occurrences), hasMore: found.some((one) => one.hasMore) };
     },
