@@ -29,7 +29,12 @@ function requestOf(form: Form, pod: number, replica: number): object {
       const timeMs = firstHour * hourMs + i * intervalMs + 1 + ((pod * 7919 + replica * 11_000) % (intervalMs - 1));
       const used = (pod * 31 + i * i) % 4000;
       total += used;
-      return { timeMs, attributes, asDouble: (isDelta ? used : total) / 1000, startMs: isDelta ? timeMs - intervalMs : 0 };
+      return {
+        timeMs,
+        attributes,
+        asDouble: (isDelta ? used : total) / 1000,
+        startMs: isDelta ? timeMs - intervalMs : 0,
+      };
     });
   });
   const metric = otlpMetric(isDelta ? 'deltaCounter' : 'counter', 'container_cpu_usage_seconds_total', points);
@@ -39,7 +44,9 @@ function requestOf(form: Form, pod: number, replica: number): object {
 async function storeOf(form: Form, pods: number): Promise<MetricStore> {
   const replicas = form === 'a pair' ? [0, 1] : [0];
   const groups = Array.from({ length: Math.ceil(pods / 100) }, (_, part) =>
-    inBatches(...replicas.flatMap((one) => Array.from({ length: 100 }, (_, i) => requestOf(form, 100 * part + i, one)))),
+    inBatches(
+      ...replicas.flatMap((one) => Array.from({ length: 100 }, (_, i) => requestOf(form, 100 * part + i, one))),
+    ),
   );
   const [{ file, table }] = (await segmentsOf(new Map([[firstHour, groups.flat()]]))) as [Segment];
   const hoursOf = (day: number): number[] => Array.from({ length: 24 }, (_, hour) => firstHour + 24 * day + hour);

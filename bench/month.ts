@@ -86,7 +86,8 @@ export async function main(args: string[]): Promise<void> {
   }
   if (parts.includes('maintain')) printTable(costsOf(tables));
   const ofMetrics = tables.find(({ original }) => original.signal === 'metrics');
-  if (ofMetrics && parts.includes('merge')) printTable(await (await import('./month/merge-day.ts')).mergeDay(ofMetrics));
+  if (ofMetrics && parts.includes('merge'))
+    printTable(await (await import('./month/merge-day.ts')).mergeDay(ofMetrics));
   if (cases.length > 0) {
     const profile = values.profile ? userPath(values.profile) : undefined;
     const stage = {

@@ -200,7 +200,9 @@ it('samples a large tenant, says so, and still finds the old and the new bugs', 
     { frame: { name: 'convert' }, isEstimate: true },
   ]);
   const [example] = groups[0]!.occurrences;
-  expect(await findTraces(source, `{ trace:id = "${example!.traceId}" && span:id = "${example!.spanId}" }`, 1)).toHaveLength(1);
+  expect(
+    await findTraces(source, `{ trace:id = "${example!.traceId}" && span:id = "${example!.spanId}" }`, 1),
+  ).toHaveLength(1);
   expect(paths).not.toContain('api/search');
   expect(await loadStatements(large, 'orders', false)).toMatchObject({
     statements: [],

@@ -110,10 +110,7 @@ export function serveIndex(options: IndexOptions): string {
   const periods = periodsOf(past.flatMap(({ ranges }) => ranges));
   const withIds = options.original.signal === 'traces' ? past : [];
   const root = encodeRoot({
-    segments: idSegments(
-      options,
-      options.hasIds ? withIds.flatMap(({ files }) => files) : [],
-    ),
+    segments: idSegments(options, options.hasIds ? withIds.flatMap(({ files }) => files) : []),
     // No span takes a second.
     manifests: Object.fromEntries(withIds.map(({ id, files }) => [id, (files.at(-1)!.hour + 1) * hourMs + 1000])),
     rollUps: options.rollUps.flatMap((own) => rollUpSegments(options, own, periods)),

@@ -6,20 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { draw } from '../../console/draw.ts';
 import { cluster } from '../../fleet/logs/lines.ts';
 import { uncompressed } from '../../kit/sender.ts';
-import type { Original } from '../copies/original.ts';
-import type { Signal } from '../hour/ingest.ts';
 import { day, hour, type Range } from '../rows.ts';
 import { panelCases } from './panels.ts';
 import { cpuByNamespace, type Queries, type Query, queriesOf, rateQueries } from './queries.ts';
-import type { Work } from './stage.ts';
-
-export interface Case {
-  readonly name: string;
-  /** Those whose tables it needs. */
-  readonly signals: readonly Signal[];
-  /** @param original that of its first signal */
-  workOn(original: Original): Work;
-}
+import type { Case } from './stage.ts';
 
 /** How long metrics are kept. */
 export const metricDays = 395;
@@ -43,7 +33,13 @@ const caseOf = (name: string, { signal, path, check }: Query): Case => ({
     },
 });
 
-const pageOf = (name: string, link: string, { start, end }: Range, printsRequests: boolean, content = 'tbody tr'): Case => ({
+const pageOf = (
+  name: string,
+  link: string,
+  { start, end }: Range,
+  printsRequests: boolean,
+  content = 'tbody tr',
+): Case => ({
   name,
   signals: ['traces', 'logs', 'metrics'],
   workOn:

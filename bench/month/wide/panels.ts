@@ -8,7 +8,7 @@ import { uncompressed } from '../../kit/sender.ts';
 import { figure, quantile } from '../../report.ts';
 import type { Signal } from '../hour/ingest.ts';
 import { day, hour, type Range } from '../rows.ts';
-import type { Case } from './cases.ts';
+import type { Case } from './stage.ts';
 
 const screenPixels = 1800;
 const ranges = { '3 hours': 3 * hour, 'a day': day, 'a week': 7 * day, 'a month': 30 * day };
@@ -48,7 +48,12 @@ function requestsIn(json: object, { start, end }: Range, isGrafana: boolean) {
   });
 }
 
-function caseOf(name: string, signals: readonly Signal[], requests: ReturnType<typeof requestsIn>, prints: boolean): Case {
+function caseOf(
+  name: string,
+  signals: readonly Signal[],
+  requests: ReturnType<typeof requestsIn>,
+  prints: boolean,
+): Case {
   return {
     name,
     signals,
@@ -67,7 +72,12 @@ function caseOf(name: string, signals: readonly Signal[], requests: ReturnType<t
           if (prints) console.log(`${figure(ms)} ms, ${text.length} bytes: ${title}, every ${request.stepMs / 1000} s`);
         }
         const worst = times.reduce((a, b) => (b.ms > a.ms ? b : a));
-        const middle = figure(quantile(times.map(({ ms }) => ms), 0.5));
+        const middle = figure(
+          quantile(
+            times.map(({ ms }) => ms),
+            0.5,
+          ),
+        );
         console.log(`${name}: the median of ${times.length} is ${middle} ms, and the worst is ${worst.title}`);
         return { ms: worst.ms, check: () => assert.deepEqual(failures, []) };
       },

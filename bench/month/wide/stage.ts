@@ -10,7 +10,9 @@ import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { figure } from '../../report.ts';
 import { storeEnvOf } from '../../slow-proxy.ts';
 import { type Read, startBucket } from '../copies/bucket.ts';
+import type { Original } from '../copies/original.ts';
 import type { CopiedTable } from '../copies/table.ts';
+import type { Signal } from '../hour/ingest.ts';
 import { madeFiles } from '../hour/kept.ts';
 import { arriving } from './queries.ts';
 
@@ -26,7 +28,15 @@ export interface StageOptions {
 }
 
 /** Returns its milliseconds, and a check of its result, which runs after the measurement. */
-export type Work = (system: System) => Promise<{ readonly ms: number; check(): void }>;
+type Work = (system: System) => Promise<{ readonly ms: number; check(): void }>;
+
+export interface Case {
+  readonly name: string;
+  /** Those whose tables it needs. */
+  readonly signals: readonly Signal[];
+  /** @param original that of its first signal */
+  workOn(original: Original): Work;
+}
 
 export const figureTitles = ['ms', 'CPU ms', 'requests', 'MB', 'peak MiB', 'requests of the start'];
 

@@ -29,7 +29,13 @@ import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
 import { backlogFigures, watchBacklog } from './maintenance/scheduling/backlog.ts';
-import { areUpgraded, maintainerMetadata, maintainerOf, type Turn, turnOf } from './maintenance/scheduling/maintainer.ts';
+import {
+  areUpgraded,
+  maintainerMetadata,
+  maintainerOf,
+  type Turn,
+  turnOf,
+} from './maintenance/scheduling/maintainer.ts';
 import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
@@ -210,7 +216,15 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const mayRetire = (): boolean => areUpgraded(membership?.services('writer') ?? []);
     const maintenance = opened.add(
       'maintenance',
-      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained, turnOf: ownTurn, mayRetire, tablesAtOnce }),
+      startMaintenance({
+        context: maintained,
+        tables,
+        dataDir,
+        isOwn: isMaintained,
+        turnOf: ownTurn,
+        mayRetire,
+        tablesAtOnce,
+      }),
     );
     watchBacklog(metrics, maintenance.backlog);
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));

@@ -81,7 +81,10 @@ it('leaves every third hour to the third writer, until that is killed beside era
   await cluster.remove('writer-3');
   // The first hour's spans end at its second 3,000.
   const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3010}s` };
-  await catalog().commitTable('default', 'traces', { requirements: [], updates: [{ action: 'set-properties', updates }] });
+  await catalog().commitTable('default', 'traces', {
+    requirements: [],
+    updates: [{ action: 'set-properties', updates }],
+  });
   await signaldbCommand(
     cluster,
     ...['erase', 'default', 'traces', "name = 'get 3'", '--yes', '--writer-delete-grace-ms', '0'],

@@ -59,8 +59,8 @@ it.each([
   async function get(path: string, params: { q: string; start: number; end: number }) {
     if (params.q.includes('compare(')) compared.add(`${params.start} ${params.end}`);
     if (!path.endsWith('query_range')) return sourceOf(requests).get(path, params);
-    const valueOf = (minute: number) => (params.q.startsWith('{}') ? perMinute : minute === 20 ? 500 : 3);
-    const samples = Array.from({ length: 60 }, (_, i) => ({ timestampMs: 60_000 * (i + 1), value: valueOf(i + 1) }));
+    const countIn = (minute: number) => (params.q.startsWith('{}') ? perMinute : minute === 20 ? 500 : 3);
+    const samples = Array.from({ length: 60 }, (_, i) => ({ timestampMs: 60_000 * (i + 1), value: countIn(i + 1) }));
     return { series: [{ samples }] };
   }
   const hour = { fromMs: 0, toMs: 3_600_000, get } as Source;

@@ -66,7 +66,13 @@ function markCovered(preferred: Replica, other: Replica, isCovered: Uint8Array):
   markNearGaps(preferredMs, other, isCovered, from, timesMs.length);
 }
 
-function markNearGaps(preferredMs: Float64Array, other: Replica, isCovered: Uint8Array, from: number, to: number): void {
+function markNearGaps(
+  preferredMs: Float64Array,
+  other: Replica,
+  isCovered: Uint8Array,
+  from: number,
+  to: number,
+): void {
   const { timesMs } = other.samples;
   for (let i = from, next = from < to ? countUpTo(preferredMs, timesMs[from]!) : 0; i < to; i++) {
     while (next < preferredMs.length && preferredMs[next]! <= timesMs[i]!) next++;

@@ -173,8 +173,7 @@ describe('PromQL', () => {
     [5 * hourMs, 12],
   ])('gives the results of the samples from %d ms on, every %d hours', async (fromMs, stepHours) => {
     const range = { startMs: t0 + fromMs, endMs: t0 + 24 * hourMs, stepMs: stepHours * hourMs };
-    for (const query of ['x', 'rate(x[5m])', 'rate(x[12h30s])'])
-      await expectSame(storeWith(), query, range);
+    for (const query of ['x', 'rate(x[5m])', 'rate(x[12h30s])']) await expectSame(storeWith(), query, range);
   });
 
   it.each([
@@ -186,8 +185,7 @@ describe('PromQL', () => {
       const store = storeWith();
       await rangeQuery(template.replace('X', 'x'), range, { source: seriesSourceOf(store) });
       expect([...store.listedHours]).toEqual([]);
-      for (const name of ['x', 'pair', 'with_nan'])
-        await expectSame(store, template.replace('X', name), range);
+      for (const name of ['x', 'pair', 'with_nan']) await expectSame(store, template.replace('X', name), range);
     }
   });
 
@@ -204,7 +202,13 @@ describe('PromQL', () => {
   });
 
   it.each([
-    ...['changes(X[20m])', 'quantile_over_time(0.9, X[3h])', 'predict_linear(X[1h], 60)', 'timestamp(X)', 'resets(X[1d])'],
+    ...[
+      'changes(X[20m])',
+      'quantile_over_time(0.9, X[3h])',
+      'predict_linear(X[1h], 60)',
+      'timestamp(X)',
+      'resets(X[1d])',
+    ],
     ...['increase(X[1d])', 'rate(X[1m] anchored)', 'sum by (pod) (deriv(X[9m]))'],
   ])('takes %s from pages alone, also in small batches', async (template) => {
     const range = { ...hourly, stepMs: 600_000 };
@@ -238,7 +242,9 @@ describe('PromQL', () => {
     const store = storeWith({ usesStartTimes: true });
     const evaluate = (own: MetricStore) =>
       rangeQuery('changes(x{pod="early"}[2d])', unaligned, { source: seriesSourceOf(own) });
-    expect(await evaluate(store)).toEqual(await evaluate(storeOf([...byHour.values()].flat(), { usesStartTimes: true })));
+    expect(await evaluate(store)).toEqual(
+      await evaluate(storeOf([...byHour.values()].flat(), { usesStartTimes: true })),
+    );
     expect([...store.listedHours]).toEqual(hours.slice(0, 2));
   });
 

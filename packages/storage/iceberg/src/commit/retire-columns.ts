@@ -5,7 +5,13 @@ import { createManifestReader, type ManifestReader } from '../manifests/manifest
 import type { DataFile } from '../metadata/data-file.ts';
 import { hasDefault, isOwnDataFile } from '../metadata/file-projection.ts';
 import { nameMappingProperty, tableNameMapping } from '../metadata/name-mapping.ts';
-import { joinRanges, retiredColumns, retiredColumnsProperty, retiredIds, retiredIdsProperty } from '../metadata/retired-columns.ts';
+import {
+  joinRanges,
+  retiredColumns,
+  retiredColumnsProperty,
+  retiredIds,
+  retiredIdsProperty,
+} from '../metadata/retired-columns.ts';
 import { currentSchema, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
 import { formerNames } from '../metadata/unique-names.ts';
 import { type NestedField, walkFields } from '../schema/schema.ts';

@@ -131,7 +131,9 @@ it('keeps the columns that its own running commit has added', async () => {
 it('retires nothing while a writer of 0.6 runs', async () => {
   await harness.close();
   const metadata = { maintenance: 'round-robin' };
-  harness = await openHarness({ services: [{ serviceId: 'old', type: 'writer', role: 'writer', healthy: true, metadata } as never] });
+  harness = await openHarness({
+    services: [{ serviceId: 'old', type: 'writer', role: 'writer', healthy: true, metadata } as never],
+  });
   const { writer, commit } = await crowd();
   await commit(3, { second: text, third: text });
   await writer.maintain();

@@ -8,7 +8,10 @@ import type { MaintenanceContext } from '../../writer-context.ts';
 const searches = new WeakMap<TableState, UnfilledColumns>();
 
 /** Only the writer that has received the rows knows which keys lack a column, so each does this for its open tables. */
-export async function retireColumns(context: MaintenanceContext, table: MaintainedTable & { readonly commits: CommitQueue }): Promise<void> {
+export async function retireColumns(
+  context: MaintenanceContext,
+  table: MaintainedTable & { readonly commits: CommitQueue },
+): Promise<void> {
   const { state, tenant, name } = table;
   const folded = new Set(state.planned.takeFolded?.());
   if (folded.size === 0) return;

@@ -43,7 +43,13 @@ function jsonSql(predicate: Predicate, json: string): string {
  * has no such column, it is also unknown for rows without the attribute, because the name may be misspelt.
  * @param retired the names of columns that were retired, and so count as null
  */
-export function sqlOf(predicate: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>, retired?: Pick<ReadonlySet<string>, 'has'>): string {
+export function sqlOf(
+  predicate: Predicate,
+  schema: IcebergSchema,
+  table: SignalTable,
+  problems: Set<string>,
+  retired?: Pick<ReadonlySet<string>, 'has'>,
+): string {
   const { column, kind } = predicate;
   const type = schema.fields.find(({ name }) => name === column)?.type;
   const isRetired = type === undefined && retired?.has(column) === true;

@@ -169,7 +169,10 @@ it('tests a retired column as one without values', async () => {
   await write(started, 'logs');
   expect(await keptAfter(8, started)).toBe(all);
   const updates = { 'signaldb.retired-columns': '[["log.audit","string"]]' };
-  await harness.catalog.commitTable('default', 'logs', { requirements: [], updates: [{ action: 'set-properties', updates }] });
+  await harness.catalog.commitTable('default', 'logs', {
+    requirements: [],
+    updates: [{ action: 'set-properties', updates }],
+  });
   expect(await keptAfter(8, await harness.start({ ...still, retention }))).toBe('');
 });
 

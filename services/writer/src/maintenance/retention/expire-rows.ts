@@ -2,12 +2,13 @@
 import { hash, randomUUID } from 'node:crypto';
 import {
   changeTable,
-  currentSchema, retiredColumns,
+  currentSchema,
   type DataFile,
   FilesChangedError,
   type PlannedFile,
   planFiles,
   planManifests,
+  retiredColumns,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { DamagedFileError } from '@signaldb/parquet';
@@ -81,7 +82,9 @@ export async function expireRows(
   if (!signal || holdOf(metadata.properties, context.now())) return result;
   const problems = new Set<string>();
   const ages = agesOf(parseRetentionRules(context.config.retention), { tenant, name, isSignal: true });
-  const stages = stagesOf(ages, (predicate) => sqlOf(predicate, currentSchema(metadata), signal, problems, retiredColumns(metadata)));
+  const stages = stagesOf(ages, (predicate) =>
+    sqlOf(predicate, currentSchema(metadata), signal, problems, retiredColumns(metadata)),
+  );
   if (stages.length === 0) return result;
   const [nowMs, endMs] = [context.now(), performance.now() + msMax];
   const digest = hash('sha256', JSON.stringify(stages), 'base64url').slice(0, 16);

@@ -108,7 +108,7 @@ it.each([
   ],
   ["Go's panic", goPanic('main.(*Cart).First(...) /app/cart.go:4'), 'main.(*Cart).First', ''],
   ["Go's RecordError", goRecorded, 'github.com/acme/shop/api.Checkout', ''],
-  ["a real Go panic, with -trimpath", goStacks.first, 'main.(*Cart).First', ''],
+  ['a real Go panic, with -trimpath', goStacks.first, 'main.(*Cart).First', ''],
   ['a real nil pointer', goStacks.owner, 'main.(*Cart).Owner', ''],
   ['a real wrapped error', goStacks.wrapped, 'main.main.func1', ''],
   ['a real cause of pkg/errors', goStacks.cause, 'main.load', ''],

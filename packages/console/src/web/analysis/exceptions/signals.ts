@@ -122,7 +122,10 @@ const occurrencesIn = (trace: FoundTrace): Occurrence[] =>
  * of files. If there are too many, those with the least trace ids are a fair sample.
  */
 async function scanWindow(source: Source, key: Partial<ExceptionKey>): ReturnType<Signal['find']> {
-  const limited: Source = { ...source, get: (path, params) => source.get(path, { ...params, maxSeries: windowSpansMax }) };
+  const limited: Source = {
+    ...source,
+    get: (path, params) => source.get(path, { ...params, maxSeries: windowSpansMax }),
+  };
   const query = `${exceptionSpans(key)} | count_over_time() by(trace:id, span:id, ${groupedFields.join(', ')})`;
   const { series, message } = await spanSteps(limited, query, fittedStep(source, trendSteps));
   const occurrences = series.flatMap(({ labels, points }) => {

@@ -94,7 +94,9 @@ it('reads no page while the first replica has no gap', async () => {
 });
 
 it("keeps a window open for other replicas in the day's next segment", async () => {
-  const points = [scrapes('p', 'a', [0, 2]), scrapes('p', 'b', [3, 6]), scrapes('p', 'c', [3, 6])].flat().map((point) => ({ ...point, timeMs: point.timeMs + 1 }));
+  const points = [scrapes('p', 'a', [0, 2]), scrapes('p', 'b', [3, 6]), scrapes('p', 'c', [3, 6])]
+    .flat()
+    .map((point): TestPoint => ({ ...point, timeMs: point.timeMs + 1 }));
   const hours = Array.from({ length: 6 }, (_, i) => t0 / hourMs + i);
   const groupsOf = (hour: number) => {
     const own = points.filter(({ timeMs, flags }) => Math.floor(timeMs / hourMs) === hour && !flags);

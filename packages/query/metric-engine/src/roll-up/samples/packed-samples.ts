@@ -71,7 +71,8 @@ export class SamplePacker {
       }
     }
     const scale = scales.findIndex((factor) => scaleInto(wholes, values, count, factor));
-    this.bytes[flagsAt] = flags | (hasStale ? hasStaleFlag : 0) | (deltaStartsMs ? deltaFlag : 0) | (scale < 0 ? unscaled : scale);
+    this.bytes[flagsAt] =
+      flags | (hasStale ? hasStaleFlag : 0) | (deltaStartsMs ? deltaFlag : 0) | (scale < 0 ? unscaled : scale);
     if (scale < 0) this.#writeFloats(count);
     else this.#writeWholes(count);
     if (!deltaStartsMs) return;

@@ -162,7 +162,8 @@ export class PackedSeries {
       hoursOf: (rows, position) => byBlock.get(rows)![position]?.hours ?? 0,
       visitorOf: (rows) => {
         const isRespelled = hasBounds(rows);
-        const named = withFirsts.has(rows) || isRespelled ? labelSetsIn(this.#store, rows.block, noRows, isUsed) : undefined;
+        const named =
+          withFirsts.has(rows) || isRespelled ? labelSetsIn(this.#store, rows.block, noRows, isUsed) : undefined;
         return (page, position, hours) => {
           const member = byBlock.get(rows)![position]!;
           member.cells = page.copyCells(rows.firstCells[position]!, rows.hours[position]!, hours);
