@@ -60,7 +60,7 @@ async function countsByHour(): Promise<number[]> {
   return series[0].samples.flatMap(({ value }: { value?: number }) => value || []);
 }
 
-it('leaves every third hour to the third writer, until that is killed beside erase and retention', async () => {
+it('leaves every third hour to the third writer, also beside erase and retention, until that is killed', async () => {
   const off = '--writer-maintenance-interval-ms=0';
   await restart(1, { writer: [off] });
   for (let request = 0; request < requests; request++)
@@ -78,7 +78,6 @@ it('leaves every third hour to the third writer, until that is killed beside era
   expect(await rolledUp()).toEqual(first);
   expect(new Set(first.map((hour) => hour % 3)).size).toBe(2);
 
-  await cluster.remove('writer-3');
   // The first hour's spans end at its second 3,000.
   const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3010}s` };
   await catalog().commitTable('default', 'traces', {
@@ -91,6 +90,7 @@ it('leaves every third hour to the third writer, until that is killed beside era
     ...['--store-url', cluster.store, '--flight-url', `grpc://127.0.0.1:${cluster.ports.routerFlight}`],
     ...['--control-plane-catalog-uri', catalogUri()],
   );
+  await cluster.remove('writer-3');
   await until(rolledUp, (found) => found.length === hours - 1 && !found.includes(0), 400_000);
   const kept = (requests * spansPerRequest * 19) / 20 / hours;
   expect(await firstAnswer(countsByHour)).toEqual(Array(hours - 1).fill(kept));
