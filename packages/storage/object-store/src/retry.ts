@@ -38,7 +38,13 @@ export async function withRetries<T>(
   attempt: (signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   caller?.throwIfAborted();
-  const deadline = AbortSignal.timeout(policy.callMsMax);
+  // `AbortSignal.timeout` would keep each call's signals in memory for the whole time limit.
+  const limit = new AbortController();
+  const timer = setTimeout(
+    () => limit.abort(new DOMException('the time is up', 'TimeoutError')),
+    policy.callMsMax,
+  ).unref();
+  const deadline = limit.signal;
   const signal = caller ? AbortSignal.any([caller, deadline]) : deadline;
   const failures = { UNAVAILABLE: 0, THROTTLED: 0 };
   let lastError: unknown;
@@ -62,6 +68,8 @@ export async function withRetries<T>(
   } catch (error) {
     caller?.throwIfAborted();
     throw deadline.aborted ? timedOut(what, policy, lastError) : error;
+  } finally {
+    clearTimeout(timer);
   }
 }
 

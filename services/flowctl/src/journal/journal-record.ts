@@ -51,6 +51,7 @@ const announcedFilesMax = 10_000;
 
 /** Adds the name of an announced file, and forgets the oldest one if there are too many. */
 export function noteAnnounced(files: Set<string>, name: string): void {
-  files.add(name);
+  // A copy, because a part of a string keeps all of it.
+  files.add(Buffer.from(name).toString());
   if (files.size > announcedFilesMax) files.delete(files.values().next().value!);
 }
