@@ -78,8 +78,8 @@ it('leaves every third hour to the third writer, also beside erase and retention
   expect(await rolledUp()).toEqual(first);
   expect(new Set(first.map((hour) => hour % 3)).size).toBe(2);
 
-  // The first hour's spans end at its second 3,000.
-  const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3010}s` };
+  // The first hour has just expired.
+  const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3610}s` };
   await catalog().commitTable('default', 'traces', {
     requirements: [],
     updates: [{ action: 'set-properties', updates }],
