@@ -78,8 +78,9 @@ it('leaves every third hour to the third writer, also beside erase and retention
   expect(await rolledUp()).toEqual(first);
   expect(new Set(first.map((hour) => hour % 3)).size).toBe(2);
 
-  // The first hour has just expired.
-  const updates = { 'signaldb.retention': `${Math.floor(Date.now() / 1000) - start - 3610}s` };
+  // The first hour has just expired. Without it, the table would be too small for roll-ups.
+  const age = `${Math.floor(Date.now() / 1000) - start - 3610}s`;
+  const updates = { 'signaldb.retention': age, 'signaldb.wanted.rollUps': 'true' };
   await catalog().commitTable('default', 'traces', {
     requirements: [],
     updates: [{ action: 'set-properties', updates }],
