@@ -109,14 +109,14 @@ export class PackedSeries {
     this.#families = rowsByKey(roots, this.numbers.size);
   }
 
-  /** Yields each series with its number. It is valid until the next one. @throws DamagedSegment */
+  /** Yields each series with its number. Use or copy a series before asking for the next. @throws DamagedSegment */
   async *read(): AsyncGenerator<readonly [number, StoredSeries]> {
     const count = this.#families.starts.length - 1;
     let next = count > 0 ? this.#readBatch(0, firstBytesPerCell) : undefined;
     while (next) {
       const { families, labels, end, bytesPerCell }: Batch = await next;
       next = end < count ? this.#readBatch(end, bytesPerCell) : undefined;
-      // The query may end before it needs this batch.
+      // Avoids an unhandled rejection if the query ends first. Otherwise `await next` throws the error.
       next?.catch(() => {});
       for (const members of families) {
         const parts = this.#partsOf(members, labels);

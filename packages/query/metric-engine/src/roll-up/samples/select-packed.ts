@@ -36,7 +36,7 @@ function stretchesOf(raw: readonly Times[], hours: readonly number[], times: Tim
   return paged >= pagedHoursMin && paged * hourMs >= rawMs ? stretches : undefined;
 }
 
-/** Undefined if the rows are too many to hold, or if pages would save too little. */
+/** Plans what to read from packed pages and what raw. Undefined if that needs too much memory or saves too little. */
 async function planPages(store: MetricStore, { matchers }: Selection, times: Times) {
   const hours = [...new Set(store.rollUps!.segments.flatMap((segment) => segment.hours))].filter((hour) =>
     overlap(timesOfHour(hour), times),
