@@ -1,6 +1,13 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
-import { deletedPathId, parseTableMetadata, planFiles, replaceFiles } from '@signaldb/iceberg';
+import {
+  type Catalog,
+  CatalogError,
+  deletedPathId,
+  parseTableMetadata,
+  planFiles,
+  replaceFiles,
+} from '@signaldb/iceberg';
 import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
@@ -18,9 +25,11 @@ afterEach(() => site.close());
 it('has the tables of a tenant that is dropped while they are copied', async () => {
   const { catalog, place } = site;
   await site.addFile('acme', 'orders', 'a');
+  await site.addFile('acme', 'users', 'b');
   let dropped: Promise<void> | undefined;
   const drop = async () => {
     await catalog.dropTable('acme', 'orders');
+    await catalog.dropTable('acme', 'users');
     await catalog.dropNamespace('acme');
   };
   const backup: ObjectStore = {
@@ -32,7 +41,28 @@ it('has the tables of a tenant that is dropped while they are copied', async () 
     },
   };
   await site.backup({ backup });
-  expect(await readIndex(place)).toMatchObject({ tenants: [{ name: 'acme', tables: [{ name: 'orders' }] }] });
+  expect(await readIndex(place)).toMatchObject({
+    tenants: [{ name: 'acme', tables: [{ name: 'orders' }, { name: 'users' }] }],
+  });
+});
+
+it('fails if the catalog cannot name a table’s current index', async () => {
+  await site.addFile('acme', 'orders', 'a');
+  await site.addFile('acme', 'users', 'b');
+  let isDown = false;
+  const catalog: Catalog = Object.create(site.catalog, {
+    loadTable: {
+      value(tenant: string, name: string) {
+        if (!isDown) return site.catalog.loadTable(tenant, name);
+        isDown = false;
+        return Promise.reject(new CatalogError('ServiceUnavailableException', 'no leader'));
+      },
+    },
+  });
+  const print = (line: string) => {
+    isDown = line.startsWith('acme.orders: 1 rows');
+  };
+  await expect(site.backup({ catalog, print })).rejects.toThrow('no leader');
 });
 
 it('fails if accepted rows stay uncommitted, and has the committed ones', async () => {

@@ -208,9 +208,15 @@ async function backupTenant(
 
 /** No tag keeps the root of a day index, and a table's turn may come hours after its pin. Any root suits any snapshot. */
 async function withCurrentIndex(catalog: Catalog, { tenant, name, metadata }: PinnedTable): Promise<TableMetadata> {
-  // If the table can no longer be loaded, as after a drop, the backup goes on with the pinned root.
-  const current = (await catalog.loadTable(tenant, name).catch(() => undefined))?.metadata;
-  const root = current?.['table-uuid'] === metadata['table-uuid'] ? current.properties[traceIndexProperty] : undefined;
+  let current: TableMetadata;
+  try {
+    current = (await catalog.loadTable(tenant, name)).metadata;
+  } catch (error) {
+    if (isCatalogError(error, 'NoSuchTableException') || isCatalogError(error, 'NoSuchNamespaceException'))
+      return metadata;
+    throw error;
+  }
+  const root = current['table-uuid'] === metadata['table-uuid'] ? current.properties[traceIndexProperty] : undefined;
   return root ? { ...metadata, properties: { ...metadata.properties, [traceIndexProperty]: root } } : metadata;
 }
 
