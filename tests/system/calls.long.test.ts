@@ -47,7 +47,7 @@ it('counts calls across hours, also after a late parent and under selectors', as
   await rollUp();
   expect(await counts()).toEqual([hours - 1, hours - 1]);
   await world.write('traces', tracesOf([caller(9)]));
-  expect(await counts()).toEqual([hours, hours - 3]);
+  expect(await counts()).toEqual([hours, hours]);
   await rollUp();
   expect(await counts('{service_name=~"web|cart"}')).toEqual([hours, hours]);
   expect(await counts('{service_name="cart"}')).toEqual([0, 0]);

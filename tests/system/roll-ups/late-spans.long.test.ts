@@ -1,11 +1,22 @@
 import { globSync, renameSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
+import { currentSnapshot } from '@signaldb/iceberg';
 import { indexObjectOf, parseRoot, rootNameOf } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { until } from '../until.ts';
 import { Twins } from './twins.ts';
 
 const start = (Math.floor(Date.now() / 86_400_000) - 2) * 86_400;
+const wantRollUps = [{ action: 'set-properties' as const, updates: { 'signaldb.wanted.rollUps': 'true' } }];
+
+function jobsBetween(from: number, to: number): string {
+  const spans = Array.from({ length: to - from }, (_, i) => {
+    const [id, time] = [String(from + i + 1), `${start + 1 + ((from + i) % 3000)}000000000`];
+    const ids = { traceId: id.padStart(32, '0'), spanId: id.padStart(16, '0') };
+    return { ...ids, name: 'job', startTimeUnixNano: time, endTimeUnixNano: time };
+  });
+  return JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans }] }] });
+}
 
 it('rolls up an hour to which long jobs keep adding spans, and counts each span once', async () => {
   await using twins = new Twins([
@@ -17,13 +28,8 @@ it('rolls up an hour to which long jobs keep adding spans, and counts each span 
   await twins.start();
   let sent = 0;
   async function send(count: number): Promise<void> {
-    const spans = Array.from({ length: count }, () => {
-      const [id, time] = [String(++sent), `${start + 1 + (sent % 3000)}000000000`];
-      const ids = { traceId: id.padStart(32, '0'), spanId: id.padStart(16, '0') };
-      return { ...ids, name: 'job', startTimeUnixNano: time, endTimeUnixNano: time };
-    });
-    const body = JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans }] }] });
-    await twins.write('/v1/traces', { 'content-type': 'application/json' }, body);
+    await twins.write('/v1/traces', { 'content-type': 'application/json' }, jobsBetween(sent, sent + count));
+    sent += count;
     await twins.commit();
   }
   async function counted(): Promise<number> {
@@ -44,8 +50,7 @@ it('rolls up an hour to which long jobs keep adding spans, and counts each span 
   await send(20_000);
   const [large] = globSync(`${fileURLToPath(twins.store.uri('rolled'))}/traces*/data/*/*.parquet`);
   await send(1);
-  const updates = [{ action: 'set-properties' as const, updates: { 'signaldb.wanted.rollUps': 'true' } }];
-  await twins.catalog.commitTable('rolled', 'traces', { requirements: [], updates });
+  await twins.catalog.commitTable('rolled', 'traces', { requirements: [], updates: wantRollUps });
   const [first] = await until(
     () => send(1).then(segments),
     (names) => names.length > 0,
@@ -58,4 +63,44 @@ it('rolls up an hour to which long jobs keep adding spans, and counts each span 
 
   expect(await until(segments, (names) => names.length > 0 && !names.includes(first!), 120_000)).toHaveLength(1);
   expect(await counted()).toBe(sent);
+});
+
+it('combines the files of late spans without replacing those that are rolled up', async () => {
+  await using twins = new Twins([
+    '--writer-maintenance-interval-ms=200',
+    '--writer-merged-hours-bytes-max=0',
+    '--querier-engine-threads-max=0',
+  ]);
+  await twins.start();
+  let sent = 0;
+  async function send(count: number): Promise<void> {
+    await twins.write('/v1/traces', { 'content-type': 'application/json' }, jobsBetween(sent, sent + count));
+    sent += count;
+    await twins.commit();
+  }
+  async function rolledUp(): Promise<number> {
+    const query = `start=${start}&end=${start + 3600}&step=3600&q={} | count_over_time() with(exemplars=false, scan=false)`;
+    const { text } = await twins.request('rolled', 'admin', `/api/metrics/query_range?${query}`);
+    const samples: { value?: number }[] = JSON.parse(text).series?.[0]?.samples ?? [];
+    return samples.reduce((sum, { value = 0 }) => sum + value, 0);
+  }
+  async function files(): Promise<number> {
+    const { metadata } = await twins.catalog.loadTable('rolled', 'traces');
+    return Number(currentSnapshot(metadata)!.summary['total-data-files']);
+  }
+
+  await send(20);
+  await twins.catalog.commitTable('rolled', 'traces', { requirements: [], updates: wantRollUps });
+  await send(20);
+  await until(
+    async () => [await files(), await rolledUp()],
+    ([count, spans]) => count === 1 && spans === sent,
+    20_000,
+  );
+  for (let round = 0; round < 3; round++) {
+    await send(1);
+    await send(1);
+    await until(files, (count) => count <= 2, 60_000);
+    expect([await files(), await rolledUp()]).toEqual([2, sent]);
+  }
 });

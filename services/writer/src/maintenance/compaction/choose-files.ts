@@ -16,6 +16,9 @@ const filesMax = 64;
 /** This long after the time of its rows, a partition hardly changes any more. */
 const settledMs = 3_600_000;
 
+/** By their paths, the files that were added to hours with a roll-up. Only those with equal values are combined. */
+export type LateFiles = ReadonlyMap<string, string>;
+
 /** Groups consecutive files that have the same key. */
 function neighbours(files: readonly DataFile[], keyOf: (file: DataFile) => unknown): DataFile[][] {
   const groups: DataFile[][] = [];
@@ -34,6 +37,7 @@ export function chooseSmallFiles(
   { config, now }: Pick<MaintenanceContext, 'config' | 'now'>,
   table: MaintainedTable,
   files: readonly DataFile[],
+  late?: LateFiles,
 ): DataFile[] | undefined {
   const { state } = table;
   const { metadata } = state;
@@ -53,7 +57,8 @@ export function chooseSmallFiles(
   const isPossible = (file: DataFile): boolean =>
     file['file-size-in-bytes'] < Math.min(config.compactFileBytesMax, bytesMax / 2) &&
     (!isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax);
-  const classOf = (file: DataFile): number | undefined => (isPossible(file) ? sizeClass(file) : undefined);
+  const classOf = (file: DataFile): string | undefined =>
+    isPossible(file) ? `${sizeClass(file)}${late?.get(file['file-path']) ?? ''}` : undefined;
   // The size limit removes a large partition file by file. Old rows in a file with newer ones would outlast those between.
   const groups = [...Map.groupBy(files, partitionKey).values()].flatMap((own) =>
     totalBytes(own) > tableBytesMax * retentionShareMax

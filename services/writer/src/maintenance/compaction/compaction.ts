@@ -26,7 +26,7 @@ import { noteDamage } from '../note-damage.ts';
 import { type FileWithDeletes, rewriteFiles } from '../rewrite/rewrite-files.ts';
 import { deletionsKeptMs } from '../rewrite/rewrite-keyed-files.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
-import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
+import { besideFirst, chooseMisnamedFiles, chooseSmallFiles, type LateFiles } from './choose-files.ts';
 import { filesOf, WaitingMerges } from './choose-hours.ts';
 import { chooseRuns, type FileRun, freeBytesPerSortedByte, type RunPolicy, shortLivedFiles } from './choose-runs.ts';
 import { chooseStreamSorts, type StreamPolicy } from './choose-streams.ts';
@@ -75,6 +75,7 @@ export async function compactTable(
   context: MaintenanceContext,
   table: MaintainedTable,
   notes: CompactionNotes,
+  findLate?: () => Promise<LateFiles>,
 ): Promise<boolean> {
   const { metadata } = table.state;
   if (!takesRows(metadata)) return false;
@@ -119,7 +120,7 @@ export async function compactTable(
     (await rewriteSome(context, table, withDeletes, excluded)) ||
     (await sortSome(context, table, sortable, policy, unsortable)) ||
     (streams.due !== undefined && (await sortStreams(context, table, streams.due, unsortable))) ||
-    (await combineSome(context, table, { small: combinable, renamed }, excluded)) ||
+    (await combineSome(context, table, { small: combinable, renamed, findLate }, excluded)) ||
     (await mergeSome(context, table, allSmall, notes)) ||
     (await addSideFiles(context, table, notes.checked, sideFiles))
   );
@@ -306,11 +307,17 @@ async function rewriteSome(
   });
 }
 
+interface Combinable {
+  readonly small: readonly DataFile[];
+  readonly renamed: readonly PlannedFile[];
+  readonly findLate: (() => Promise<LateFiles>) | undefined;
+}
+
 /** Combines files of one partition. Returns false if there are none. */
 async function combineSome(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { small, renamed }: { readonly small: readonly DataFile[]; readonly renamed: readonly PlannedFile[] },
+  { small, renamed, findLate }: Combinable,
   excluded: ExcludedFiles,
 ): Promise<boolean> {
   return excluded.untilCompacted(async (suspect) => {
@@ -319,7 +326,10 @@ async function combineSome(
       renamed.filter(({ file }) => !excluded.has(file)),
     );
     const possible = small.filter((file) => !excluded.has(file));
-    const group = misnamed ?? chooseSmallFiles(context, table, possible);
+    // Finding late files takes a pass over the table's listing, so it is left out if nothing is due anyway.
+    const group =
+      misnamed ??
+      (chooseSmallFiles(context, table, possible) && chooseSmallFiles(context, table, possible, await findLate?.()));
     if (!group) return false;
     const local: LocalFile[] = [];
     await combineFiles(context, table, { group, isMisnamed: misnamed !== undefined }, local).catch((error) => {

@@ -38,6 +38,8 @@ export interface DayPlan {
   /** Newest first. */
   readonly missing: WantedHours[];
   readonly live: LiveRollUp[];
+  /** For each period with a segment: the files that were added since, and that queries read beside it. */
+  readonly late: readonly (readonly SpanFile[])[];
   /** The greatest size of a merge's inputs. */
   readonly bytesMax: number;
 }
@@ -90,6 +92,7 @@ export function planDays(kind: RollUpKind, files: readonly SpanFile[], segments:
       day,
       missing: states.reverse().flatMap(({ missing }) => missing),
       live,
+      late: states.flatMap(({ added }) => (added ? [added] : [])),
       bytesMax: kind.mergedBytesMax ?? mergedBytesMax,
     };
   });
@@ -99,6 +102,7 @@ interface PeriodState {
   readonly hours: readonly number[];
   /** The segment that queries use. */
   readonly segment: RollUpSegment | undefined;
+  readonly added?: readonly SpanFile[] | undefined;
   /** Alternatives, of which the first that is due is built. */
   readonly missing: readonly WantedHours[];
 }
@@ -114,16 +118,16 @@ function withLateFiles(
   const rowsOf = (some: readonly SpanFile[]): number => some.reduce((sum, { rows }) => sum + rows, 0);
   const ordered = withDigests(files.map((file) => ({ ...file, hash: rangeOf(file)[2] })));
   const covering = findCovering(ordered, hours, built);
-  const segment = covering?.segment;
+  const { segment, added } = covering ?? {};
   let room = Math.min(lateRowsMax, lateShareMax * rowsOf(files));
-  if (covering && rowsOf(covering.added) <= room) return { hours, segment, missing: [{ ...period, isCovered: true }] };
+  if (added && rowsOf(added) <= room) return { hours, segment, added, missing: [{ ...period, isCovered: true }] };
   const last = ordered.findLastIndex(({ rows }) => {
     room -= rows;
     return room < 0;
   });
   const leftOut = new Set(ordered.slice(last + 1).map(({ id }) => id));
   const earlier = last >= 0 && leftOut.size > 0 ? [{ hours, digest: ordered[last]!.digest, leftOut }] : [];
-  return { hours, segment, missing: [period, ...earlier] };
+  return { hours, segment, added, missing: [period, ...earlier] };
 }
 
 /** Whether a segment has hours whose rows have changed or are gone. */

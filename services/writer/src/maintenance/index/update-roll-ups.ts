@@ -1,7 +1,7 @@
 // Keeps the roll-ups in a table's day index up to date. docs/design/day-index.md has the reasons.
 
 import { columnRevisionOf, currentSnapshot } from '@signaldb/iceberg';
-import { hourMs, hoursOfSegment, type RollUpSegment } from '@signaldb/side-files/day-index';
+import { allowsLateRows, hourMs, hoursOfSegment, type RollUpSegment } from '@signaldb/side-files/day-index';
 import { rootNameOf } from '@signaldb/side-files/trace-index';
 import { wantedProperty, wantedSinceMs } from '@signaldb/tables';
 import { type BuiltRollUp, rollUpKinds } from '../../side-files/roll-up-kinds.ts';
@@ -85,6 +85,23 @@ async function planTable(visit: RollUpVisit): Promise<Day[]> {
     });
   });
   return days.sort((a, b) => b.day - a.day);
+}
+
+/**
+ * Finds the files that are read beside roll-ups, by their paths. Those with the same value are beside the same ones, so
+ * combining them keeps every roll-up in use.
+ */
+export async function findLateFiles(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  notes: IndexState,
+): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  if (rootNameOf(table.state.metadata.properties) === undefined || !kindsOf(table).some(allowsLateRows)) return found;
+  const days = await planTable({ context, table, notes, histories: new Map(), isManual: false });
+  for (const [i, files] of days.flatMap(({ late }) => late).entries())
+    for (const { uri } of files) found.set(uri, `${found.get(uri) ?? ''} ${i}`);
+  return found;
 }
 
 /** Returns the number of past hours that lack a roll-up. */

@@ -7,7 +7,7 @@ import { compactTable, findFilesToCompact } from '../compaction/compaction.ts';
 import { deleteBundles } from '../index/purge-index.ts';
 import { NoRoomError } from '../index/roll-up-writer.ts';
 import { countUnindexed, updateTraceIndex } from '../index/update-ids.ts';
-import { countMissingHours, updateRollUps } from '../index/update-roll-ups.ts';
+import { countMissingHours, findLateFiles, updateRollUps } from '../index/update-roll-ups.ts';
 import { type ExpiredRows, expireRows } from '../retention/expire-rows.ts';
 import { findExpired, removeExpired } from '../retention/retention.ts';
 import { type Visit, warnRarely } from './visits.ts';
@@ -84,8 +84,9 @@ const compaction: Step = {
     return { count: small.length, bytes: totalBytes(small) };
   },
   async apply({ context, table, visits }) {
+    const findLate = visits.compaction.isManual ? undefined : () => findLateFiles(context, table, visits.index);
     let groups = 0;
-    while (groups < groupsMax && (await compactTable(context, table, visits.compaction))) groups++;
+    while (groups < groupsMax && (await compactTable(context, table, visits.compaction, findLate))) groups++;
     return { hasMore: groups === groupsMax, isUnsettled: groups > 0 || visits.compaction.awaitsIdle };
   },
   isDivided: true,
