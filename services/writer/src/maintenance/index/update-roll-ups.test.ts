@@ -12,10 +12,14 @@ it.each([
     return { hours: [baseHour], segment: { name, kind: 'k', bytes: 10, baseHour, digests, revision: '', builtMs: 0 } };
   });
   const written: string[] = [];
-  const merging = mergeNext({ day: 0, missing: [], live, bytesMax: 100 }, { nowMs: 1, roundMs: 0 }, async (inputs) => {
-    if (inputs.length > room) throw new NoRoomError();
-    written.push(...inputs.map(({ segment }) => segment.name));
-  });
+  const merging = mergeNext(
+    { day: 0, missing: [], late: [], live, bytesMax: 100 },
+    { nowMs: 1, roundMs: 0 },
+    async (inputs) => {
+      if (inputs.length > room) throw new NoRoomError();
+      written.push(...inputs.map(({ segment }) => segment.name));
+    },
+  );
   await expect(merging).rejects.toThrow(NoRoomError);
   expect(written).toEqual(expected);
 });
