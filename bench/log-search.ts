@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { postUntilAccepted, protobufHeaders } from './kit/sender.ts';
+import { startSystem } from './kit/system.ts';
 import { askEach, logqlPath } from './logs/ask.ts';
-import { startSignaldb } from './logs/databases.ts';
 import { type LineFormat, logRequests, logServices, rare } from './logs/lines.ts';
+import { untilIdle } from './process-usage.ts';
 import { userPath } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 
@@ -51,15 +52,16 @@ export async function main(args: string[]): Promise<void> {
   // Yesterday's first hour.
   const start = (Math.floor(Date.now() / 86_400_000) - 1) * 86_400;
   const range = { start, end: start + 3600, step: 60 };
-  let database = await startSignaldb(dir, undefined);
-  cleanUp.defer(() => database.end());
+  const soon = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };
+  let system = await startSystem({ dir, env: { ...soon, SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m' } });
+  cleanUp.defer(() => system.end());
   if (!isStored) {
     for (const body of logRequests({ lines, linesPerSecond: lines / 3500, startNs: BigInt(start) * 1_000_000_000n }))
-      await postUntilAccepted(database.otlpUrl, protobufHeaders, body);
-    await database.flush(lines);
-    database = await database.restart({ maintains: true });
-    await database.compact();
+      await postUntilAccepted(`${system.otlpHttpUrl}/v1/logs`, protobufHeaders, body);
+    system = await system.restart(); // A stop commits all rows.
+    await untilIdle(system, 5000);
   }
+  const database = { name: 'SignalDB', pid: system.pid, apiUrl: system.tempoUrl };
   const requestOf = (kind: 'lines' | 'total', query: string) => {
     const logql = kind === 'lines' ? query : `sum(count_over_time(${query} [$range]))`;
     return { kind, logql, logsql: '', limit: 500 };

@@ -1,6 +1,7 @@
 // `npm run bench <name> [options]`: runs `main` of bench/<name>.ts. Files without an exported `main` aren't benchmarks.
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { presetNames, withPreset } from './presets.ts';
 
 interface Benchmark {
   main(args: string[]): Promise<void>;
@@ -9,9 +10,10 @@ interface Benchmark {
 const benchmarks = readdirSync(import.meta.dirname)
   .filter((file) => file.endsWith('.ts') && /^export async function main\(/m.test(read(file)))
   .map((file) => basename(file, '.ts'))
+  .concat(presetNames)
   .sort();
 
-const [name, ...args] = process.argv.slice(2);
+const [name, args] = withPreset(process.argv[2] ?? '', process.argv.slice(3));
 if (!name || !benchmarks.includes(name)) {
   console.error(
     `${name ? `There is no benchmark "${name}".` : 'Usage: npm run bench <name>.'} There are: ${benchmarks.join(', ')}.`,

@@ -1,15 +1,10 @@
-// The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and remote write, and has Prometheus' API.
+// The peers for metrics. Each takes OTLP over HTTP and remote write, and has Prometheus' API.
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { planFiles, type TableMetadata } from '@signaldb/iceberg';
-import { openStore } from '@signaldb/object-store';
+import { join } from 'node:path';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
-import { sideFileOf, sortedRunOf } from '@signaldb/tables';
-import { committed, folderBytes, type System, startSystem } from '../kit/system.ts';
-import { cpuOf } from '../process-usage.ts';
+import { folderBytes } from '../kit/system.ts';
 import { launchPeer, type PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 
@@ -24,80 +19,11 @@ export interface Database {
   flush(points: number): Promise<void>;
   /** Brings the files into their long-term form, and returns their bytes. */
   compact(): Promise<number>;
-  /** Restarts it with the same data. Use the returned object from then on. */
-  restart(): Promise<Database>;
   /** Stops it and deletes its data. */
   stop(): Promise<void>;
 }
 
 const compactionMsMax = 3_600_000;
-/** SignalDB has nothing more to compact if it uses less than a CPU-second in this time. */
-const idleMs = 10_000;
-const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram'];
-
-/** The paths of the data files in the tables' current snapshots. */
-async function dataFiles({ dir, catalogUrl }: System): Promise<string[]> {
-  const store = openStore(join(dir, 'warehouse'));
-  const paths: string[] = [];
-  for (const table of tables) {
-    const response = await fetch(`${catalogUrl}/v1/namespaces/default/tables/${table}`);
-    // Remote write 1.0 fills only one table.
-    if (response.status === 404) continue;
-    const { metadata } = (await response.json()) as { metadata: TableMetadata };
-    for (const { file } of (await planFiles({ metadata, store })).files)
-      paths.push(join(dir, 'warehouse', store.keyOf(file['file-path'])));
-  }
-  return paths;
-}
-
-/** Starts the single process. It compacts only after its first restart, so that ingest is measured alone. */
-export async function startSignaldb(memoryBytesMax: string | undefined): Promise<Database> {
-  const env = {
-    SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
-    SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m',
-    ...(memoryBytesMax && { SIGNALDB_MEMORY_BYTES_MAX: memoryBytesMax }),
-  };
-  let restarts = 0;
-  const databaseOf = (system: System): Database => ({
-    name: 'SignalDB',
-    pid: system.pid,
-    otlpUrl: `${system.otlpHttpUrl}/v1/metrics`,
-    remoteWriteUrl: `${system.otlpHttpUrl}/api/v1/write`,
-    apiUrl: `${system.tempoUrl}/prometheus`,
-    async flush(points) {
-      const rows = async () =>
-        (await Promise.all(tables.map((table) => committed(system, table)))).map(({ rows }) => rows);
-      await waitFor('the commits', async () => (await rows()).reduce((a, b) => a + b) >= points, 1000);
-    },
-    async compact() {
-      let [busyCpu, busyAt] = [0, 0];
-      const isCompacted = async () => {
-        const files = await dataFiles(system);
-        const cpu = cpuOf(system.pid).total;
-        if (cpu - busyCpu >= 1) [busyCpu, busyAt] = [cpu, performance.now()];
-        const runs = new Set(files.map((path) => sortedRunOf(path)?.uuid));
-        const hours = new Set(files.map((path) => dirname(path)));
-        // Compaction doesn't rewrite a large run for a few further rows.
-        const isMerged = !runs.has(undefined) && (runs.size === hours.size || performance.now() - busyAt > idleMs);
-        return isMerged && files.every((path) => existsSync(sideFileOf(path, 'seriesIndex')));
-      };
-      await waitFor('the compaction', isCompacted, 2000, compactionMsMax);
-      const paths = (await dataFiles(system)).flatMap((path) => [path, sideFileOf(path, 'seriesIndex')]);
-      return (await Promise.all(paths.map((path) => stat(path)))).reduce((sum, { size }) => sum + size, 0);
-    },
-    async restart() {
-      // Later restarts are for the queries, which run without maintenance.
-      const intervalMs = restarts++ === 0 ? '2000' : '0';
-      Object.assign(env, {
-        SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: intervalMs,
-        SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000',
-      });
-      return databaseOf(await system.restart());
-    },
-    stop: system.stop,
-  });
-  return databaseOf(await startSystem({ env }));
-}
 
 export interface PeerOptions {
   /** Whether it keeps results for refreshes, if it can. */
@@ -191,7 +117,6 @@ export async function startPeer(
     flush: async () => void (await peer.flush(apiUrl)),
     compact: () => peer.compact(apiUrl, dir),
     end,
-    restart: () => end().then(() => startPeer(name, program, dir, options)),
     stop: () => end('SIGKILL').then(() => rm(dir, { recursive: true, force: true })),
   };
 }

@@ -12,6 +12,7 @@ import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
 import { untilIdle } from '../process-usage.ts';
 import type { PeerProcess } from '../program.ts';
+import { figure } from '../report.ts';
 import { requestsOf, type Signal, secondsOf, send, sendToPeer, signals, sparseTenant, type Week } from './requests.ts';
 
 export const peers = {
@@ -109,7 +110,7 @@ export async function storePeer(dir: string, name: PeerName, program: string, we
     const { signal } = peers[name];
     await sendToPeer(peer, week, signal, week.end - secondsOf[signal], secondsOf[signal]);
     await untilIdle(peer, 5000);
-    await peer.compact();
+    console.log(`${peer.name} stores ${figure((await peer.compact()) / 1e6)} MB, with its indexes.`);
   } finally {
     await peer.end();
   }

@@ -11,6 +11,7 @@ interface Load {
   /** A Unix time, in seconds. */
   readonly start: number;
   readonly seconds: number;
+  readonly nodes: number;
   readonly isRealTime: boolean;
 }
 
@@ -28,7 +29,7 @@ const firstSeconds = 70;
 /** VictoriaLogs shows a line about a second after it has acknowledged it. */
 const visibleMs = 2000;
 
-/** Returns the number of requests, and a table of the queries' times if there were any. */
+/** Returns the numbers of requests and lines, and a table of the queries' times if there were any. */
 export async function sendAndQuery(servers: readonly LogServer[], load: Load, rounds: Rounds) {
   const { start, seconds } = load;
   const progress = new Int32Array(new SharedArrayBuffer(4));
@@ -52,8 +53,8 @@ export async function sendAndQuery(servers: readonly LogServer[], load: Load, ro
       times[i]!.push(timings.map((timing) => timing[rounds.unit]));
     }
   }
-  const [requests] = (await sent) as [number];
-  return { requests, table: times[0]?.length ? tableOf(servers, rounds, times) : undefined };
+  const [counts] = (await sent) as [{ requests: number; lines: number }];
+  return { ...counts, table: times[0]?.length ? tableOf(servers, rounds, times) : undefined };
 }
 
 /** @param times by query, round and server */

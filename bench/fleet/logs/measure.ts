@@ -12,7 +12,7 @@ import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { programAt, userPath } from '../../program.ts';
 import { figure, hardware, printTable, summaryRows } from '../../report.ts';
 import { sendAndQuery } from './during.ts';
-import { linesPerSecond } from './lines.ts';
+import { cluster } from './lines.ts';
 import { queriesOf } from './queries.ts';
 import { measureTail } from './tail.ts';
 
@@ -35,6 +35,8 @@ function flagsOf(args: string[]) {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
   const options = {
     minutes: text('60'),
+    // Fewer nodes send fewer lines. Queries then fail if their pods are missing.
+    nodes: text(String(cluster.nodes)),
     // Lines of the past, without pauses.
     fast: { type: 'boolean', default: false },
     // Seconds after the last line. SignalDB maintains its tables each minute.
@@ -51,13 +53,14 @@ function flagsOf(args: string[]) {
     dir: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args, options });
-  const integerOf = (name: 'minutes' | 'settle' | 'rounds' | 'during', min: number): number => {
+  const integerOf = (name: 'minutes' | 'nodes' | 'settle' | 'rounds' | 'during', min: number): number => {
     if (Number.isSafeInteger(Number(values[name])) && Number(values[name]) >= min) return Number(values[name]);
     throw flagError(`--${name} must be an integer of at least ${min}, not "${values[name]}"`);
   };
   return {
     ...values,
     minutes: integerOf('minutes', 1),
+    nodes: Math.min(integerOf('nodes', 1), cluster.nodes),
     settle: integerOf('settle', 0),
     rounds: integerOf('rounds', 1),
     during: integerOf('during', 0),
@@ -93,9 +96,7 @@ export async function measureLogs(args: string[]): Promise<void> {
   for (const server of servers) await untilIdle(server);
 
   const { range } = stored;
-  console.log(
-    `\n${figure(linesPerSecond)} lines a second for ${(range.end - range.start) / 60} minutes; ${hardware()}.`,
-  );
+  console.log(`\n${(range.end - range.start) / 60} minutes of lines; ${hardware()}.`);
   printTable(stored.ingest);
   if (stored.during) printTable(stored.during);
   const queries = await query(servers, range, flags, when);
@@ -106,23 +107,22 @@ export async function measureLogs(args: string[]): Promise<void> {
 const namesOf = (only: string): string[] => Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
 
 async function ingest(servers: readonly Server[], flags: Flags): Promise<Stored> {
-  const { minutes, fast, settle, only, rounds, during, cpu } = flags;
+  const { minutes, nodes, fast, settle, only, rounds, during, cpu } = flags;
   const seconds = 60 * minutes;
   const start = 60 * Math.floor(Date.now() / 60_000) + (fast ? -seconds : 60);
   const cpuSince = (before?: number[]) => servers.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   const idle = cpuSince();
   console.error('writing …');
   const urls = servers.map(({ otlpUrl }) => otlpUrl);
-  const { requests, table } = await sendAndQuery(
+  const { requests, lines, table } = await sendAndQuery(
     servers,
-    { urls, start, seconds, isRealTime: !fast },
+    { urls, start, seconds, nodes, isRealTime: !fast },
     { names: namesOf(only), first: rounds + 1, count: fast ? 0 : during, unit: cpu ? 'cpuMs' : 'ms' },
   );
   const writing = cpuSince(idle);
   await pause(1000 * settle);
   for (const server of servers) await untilIdle(server, 2000);
   const all = cpuSince(idle);
-  const lines = seconds * linesPerSecond;
   return {
     range: { start, end: start + seconds, step: 60 },
     hasPeer: servers.length > 1,

@@ -18,7 +18,7 @@ export function* scheduled(seconds: Iterable<Line[]>): Generator<LineRequest & {
 }
 
 /**
- * Sends each request to all URLs, compressed as the Collector does. Returns the number of requests.
+ * Sends each request to all URLs, compressed as the Collector does. Returns the numbers of requests and lines.
  * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
  * @param onProgress gets a Unix time in milliseconds, before which all lines are acknowledged
  */
@@ -31,10 +31,10 @@ export async function sendLines(
   // Each node's Collector has its own connections.
   const agents = new Map<string, Agent>();
   const queue = scheduled(seconds);
-  let requests = 0;
+  const sent = { requests: 0, lines: 0 };
   const pendingMs: number[] = [];
   const sendEach = async (_: unknown, sender: number) => {
-    for (const { node, body, dueMs } of queue) {
+    for (const { node, rows, body, dueMs } of queue) {
       pendingMs[sender] = dueMs;
       // A request is due within two seconds of its lines.
       onProgress?.(Math.min(...pendingMs) - 2000);
@@ -43,11 +43,12 @@ export async function sendLines(
       const bytes = gzipSync(body, { level: 1 });
       if (isRealTime) await pause(Math.max(0, dueMs - Date.now()));
       await Promise.all(urls.map((url) => postUntilAccepted(url, gzipHeaders, bytes, { agent })));
-      requests++;
+      sent.requests++;
+      sent.lines += rows;
     }
   };
   await Promise.all(Array.from({ length: requestsAtOnce }, sendEach)).finally(() => {
     for (const agent of agents.values()) agent.destroy();
   });
-  return requests;
+  return sent;
 }
