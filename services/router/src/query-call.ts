@@ -126,11 +126,9 @@ export class QueryCall {
     return recordQuery(this.#source, ticket, this.#caller.signal, explained);
   }
 
-  /** Runs a ticket for each tenant, and concatenates the results. @param first the first tenant's, if it is known */
-  async runForEach(ticketOf: (tenant: string) => Ticket, first?: Answer): Promise<Answer> {
-    const results = await Promise.all(
-      this.tenants.map((tenant, i) => (i === 0 && first) || this.run(ticketOf(tenant))),
-    );
+  /** Runs a ticket for each tenant, and concatenates the results. */
+  async runForEach(ticketOf: (tenant: string) => Ticket): Promise<Answer> {
+    const results = await Promise.all(this.tenants.map((tenant) => this.run(ticketOf(tenant))));
     return {
       batches: results.flatMap(({ batches }) => batches),
       outcome: joinOutcomes(results.map(({ outcome }) => outcome)),

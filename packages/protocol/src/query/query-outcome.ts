@@ -44,7 +44,7 @@ export const queryOutcome = answerMessage(
     }),
     /** Set if the values depend on where the range begins, as those of delta metrics do. Such a query can't be divided. */
     dependsOnStart: z.boolean().optional(),
-    /** Whether a search has read `otherTenants`, which earlier queriers ignore. False if only some of its parts have. */
+    /** Whether a search has read `otherTenants`. Without it, routers up to 0.6 search each tenant separately. */
     joinsTenants: z.boolean().optional(),
     /** For a part of a search, by the id of each trace: a decimal integer. Of all parts' traces, those with the greatest win. */
     ranks: z.record(z.string(), z.string()).optional(),

@@ -109,13 +109,13 @@ describe('with authentication', () => {
   };
 
   it.each([
-    ['Bearer one', {}, ['acme']],
-    ['Bearer one', { 'x-scope-orgid': 'acme' }, ['acme']],
-    ['Bearer two', { 'x-scope-orgid': 'acme|b' }, ['acme', 'b']],
+    ['Bearer one', {}, { tenant: 'acme' }],
+    ['Bearer one', { 'x-scope-orgid': 'acme' }, { tenant: 'acme' }],
+    ['Bearer two', { 'x-scope-orgid': 'acme|b' }, { tenant: 'acme', otherTenants: ['b'] }],
   ])('%s reads its tenants: %j', async (authorization, headers, tenants) => {
     const { get, asked } = api(() => [outcome('COMPLETE')], [], access);
     expect(await get('/api/search', { authorization, ...headers })).toMatchObject({ status: 200 });
-    expect(asked.map(({ tenant }) => tenant)).toEqual(tenants);
+    expect(asked).toMatchObject([tenants]);
   });
 
   it.each([
@@ -273,36 +273,11 @@ describe('search', () => {
       });
   });
 
-  it('reads several tenants, newest first, and keeps the limit', async () => {
-    const { get, asked } = api(({ tenant }) => [
-      { batch: found(tenant === 'a' ? 'a'.repeat(32) : 'b'.repeat(32), tenant === 'a' ? 1n : 2n) },
-      outcome('COMPLETE'),
-    ]);
+  it('has the spans of several tenants searched together', async () => {
+    const { get, asked } = api(() => [{ batch: found('c'.repeat(32), 1n) }, outcome('COMPLETE')]);
     const { traces } = (await get('/api/search?q=%7B%7D', { 'x-scope-orgid': 'a|b' })).json();
-    expect(asked.map(({ tenant }) => tenant)).toEqual(['a', 'b']);
-    expect(traces.map(({ traceID }: { traceID: string }) => traceID[0])).toEqual(['b', 'a']);
-    const oldestFirst = await get('/api/search?limit=1&q=%7B%7D%20with(ascending%3Dtrue)', { 'x-scope-orgid': 'a|b' });
-    expect(oldestFirst.json().traces).toMatchObject([{ traceID: 'a'.repeat(32) }]);
-  });
-
-  it('joins a trace that has spans in several tenants', async () => {
-    const { get } = api(({ tenant }) => [
-      { batch: found('c'.repeat(32), tenant === 'a' ? 8_000_000n : 3_000_000n) },
-      outcome('COMPLETE'),
-    ]);
-    const { traces } = (await get('/api/search?q=%7B%7D', { 'x-scope-orgid': 'a|b' })).json();
-    expect(traces).toMatchObject([
-      {
-        traceID: 'c'.repeat(32),
-        startTimeUnixNano: '3000000',
-        // Each part takes 12 ms, and the second one starts 5 ms after the first.
-        durationMs: 17,
-        spanSet: { spans: [{ startTimeUnixNano: '3000000' }] },
-        spanSets: [{ matched: 7 }, { matched: 7 }],
-        serviceStats: { shop: { spanCount: 6, errorCount: 2 } },
-      },
-    ]);
-    expect(traces).toHaveLength(1);
+    expect(asked).toMatchObject([{ kind: 'search', tenant: 'a', otherTenants: ['b'] }]);
+    expect(traces).toMatchObject([{ traceID: 'c'.repeat(32) }]);
   });
 
   it('explains what a query cost, if it is asked to', async () => {
@@ -317,8 +292,6 @@ describe('search', () => {
       expect((await get(`/api/${url}explain=true`)).json()).toMatchObject({ explain });
       expect((await get(`/api/${url}explain=false`)).json()).not.toHaveProperty('explain');
     }
-    const both = await get('/api/search?explain=true', { 'x-scope-orgid': 'a|b' });
-    expect(both.json()).toMatchObject({ explain: { stages: [stage, stage] } });
     expect(await get('/api/search?explain=yes')).toMatchObject({
       status: 400,
       body: 'invalid explain "yes": true or false',
@@ -392,17 +365,10 @@ describe('search', () => {
     expect(asked).toMatchObject([{ kind: 'metrics', tenant: 'a', otherTenants: ['b', 'c'] }]);
   });
 
-  it('tells how many traces match, of all tenants', async () => {
+  it('tells how many traces match', async () => {
     const cost = { inspectedBytes: 0, inspectedFiles: 0, inspectedSpans: 0, inspectedTraces: 0 };
-    const { get } = api(({ tenant }) => [
-      {
-        appMetadata: queryOutcome.encode({
-          status: 'COMPLETE',
-          reasons: [],
-          metrics: { ...cost, matchedTraces: tenant === 'a' ? 40 : 2 },
-        }),
-      },
-    ]);
+    const metrics = { ...cost, matchedTraces: 42 };
+    const { get } = api(() => [{ appMetadata: queryOutcome.encode({ status: 'COMPLETE', reasons: [], metrics }) }]);
     const response = await get('/api/search?q=%7B%7D%20with(total%3Dtrue)', { 'x-scope-orgid': 'a|b' });
     expect(response.json().metrics.matchedTraces).toBe(42);
   });

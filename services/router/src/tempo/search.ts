@@ -31,24 +31,11 @@ export async function search(
   if (maxDurationNs && maxDurationNs < (minDurationNs ?? 0n))
     reject('invalid maxDuration: it must not be less than minDuration');
   const q = query.q ?? ((tags ?? minDurationNs ?? maxDurationNs) === undefined ? '{}' : undefined);
-  const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
+  if (q !== undefined) checkTraceQL(() => parseSearch(q));
   const ticket = { ...query, kind: 'search', q, tags: q === undefined ? (tags ?? {}) : undefined } as const;
-  const together = await call.run({ ...ticket, ...call.ofTenants });
-  // During an upgrade, an earlier querier has searched only the first tenant.
-  const { joinsTenants } = together.outcome;
-  const isSeparate = call.tenants.length > 1 && !joinsTenants;
-  const { batches, outcome } = isSeparate
-    ? await call.runForEach((tenant) => ({ ...ticket, tenant }), joinsTenants === undefined ? together : undefined)
-    : together;
+  const { batches, outcome } = await call.run({ ...ticket, ...call.ofTenants });
   call.checkComplete(outcome);
-  let traces = batches.flatMap(summaries);
-  if (isSeparate) {
-    traces = [...Map.groupBy(traces, ({ traceID }) => traceID).values()].map((same) => same.reduce(joinTraces));
-    const rankOf = ({ startTimeUnixNano, durationMs }: TraceSummaryJson) =>
-      order?.by === 'duration' ? BigInt(durationMs) : BigInt(startTimeUnixNano);
-    const sign = order?.ascending ? 1 : -1;
-    traces.sort((a, b) => sign * Number(rankOf(a) - rankOf(b)));
-  }
+  const traces = batches.flatMap(summaries);
   return { traces: withUniformTypes(traces.slice(0, query.limit)), outcome };
 }
 
@@ -66,27 +53,6 @@ const durationMsMax = 2 ** 32 - 1;
 
 /** There is no root among the received spans yet. Tempo shows it with this text. */
 const noRoot = '<root span not yet received>';
-
-/** Joins the descriptions of a trace that has spans in two tenants. */
-function joinTraces(a: TraceSummaryJson, b: TraceSummaryJson): TraceSummaryJson {
-  const delayNs = BigInt(b.startTimeUnixNano) - BigInt(a.startTimeUnixNano);
-  if (delayNs < 0n) return joinTraces(b, a);
-  const { rootServiceName, rootTraceName } = a.rootServiceName === noRoot ? b : a;
-  const spanSets = a.spanSets && [...a.spanSets, ...(b.spanSets ?? [])];
-  const services = new Map(Object.entries(a.serviceStats));
-  for (const [name, { spanCount, errorCount }] of Object.entries(b.serviceStats)) {
-    const known = services.get(name) ?? { spanCount: 0, errorCount: 0 };
-    services.set(name, { spanCount: known.spanCount + spanCount, errorCount: known.errorCount + errorCount });
-  }
-  return {
-    ...a,
-    rootServiceName,
-    rootTraceName,
-    durationMs: Math.min(Math.max(a.durationMs, Number(delayNs / 1_000_000n) + b.durationMs), durationMsMax),
-    ...(spanSets && { spanSet: spanSets[0], spanSets }),
-    serviceStats: Object.fromEntries(services),
-  };
-}
 
 function summaries(batch: RecordBatch): TraceSummaryJson[] {
   return searchRows.parse(batch).map(({ traceId, rootServiceName, rootTraceName, ...found }) => ({
