@@ -27,7 +27,7 @@ it.each([
   expect([result, calls]).toEqual([outcome, attempts]);
 });
 
-it('gets no result for an account with selectors from a querier of an earlier release', async () => {
+it('sends selectors in a kind of ticket that a querier can’t take for an unrestricted one', async () => {
   async function* doGet(bytes: Uint8Array) {
     if (JSON.parse(String(bytes)).kind !== 'sql')
       throw new GrpcError(Status.INVALID_ARGUMENT, 'invalid ticket: kind: must be one of sql');
@@ -37,6 +37,6 @@ it('gets no result for an account with selectors from a querier of an earlier re
   const bindings = [{ role: 'reader', tenants: ['shared'], selectors: ['{a="b"}'] }] as const;
   const restricted = sourceFor(source, { name: 'team', tenants: '*', write: false, bindings });
   const run = (tenant: string) => runTicket(restricted, { kind: 'sql', tenant, sql: 'SELECT 1' }, {}).next();
-  await expect(run('shared')).rejects.toThrow('finish the upgrade');
+  await expect(run('shared')).rejects.toThrow('invalid ticket');
   expect(await run('own')).toEqual({ done: false, value: {} });
 });

@@ -125,9 +125,6 @@ export const isGone = (error: unknown): boolean =>
   connectionFailure(error) !== undefined ||
   (error instanceof GrpcError && error.code === Status.UNAVAILABLE && error.details === 'The server is closing');
 
-/** What a service of an earlier release says to a request with selectors. */
-const unknownRestrictions = /^invalid ticket: kind: |unknown action "\w+_restricted"/;
-
 /** A request that crashes its querier must not crash each one that replaces it. */
 const waitsMax = 2;
 
@@ -169,14 +166,6 @@ class Attempts {
   /** Throws an error that every other querier would return too. */
   failed(querier: Querier, error: unknown): void {
     if (!(error instanceof GrpcError)) throw error;
-    if (this.#source.account?.bindings && unknownRestrictions.test(error.details)) {
-      this.#areAllGone = false;
-      this.#error = new GrpcError(
-        Status.UNAVAILABLE,
-        "a querier or writer of an earlier release can't apply selectors; finish the upgrade",
-      );
-      return;
-    }
     // Another query was the cause, so this querier may succeed at once.
     if (error.code === Status.UNAVAILABLE && error.metadata?.has(busyHeader) && !this.#hasRepeated) {
       this.#hasRepeated = true;
