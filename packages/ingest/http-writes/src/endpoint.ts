@@ -18,10 +18,10 @@ export const endpointMetadata = (endpoint: WriteEndpoint): Record<string, string
   ...(!endpoint.recognisesRepeats && { stores_repeats: 'true' }),
 });
 
-/** An acceptor of version 0.3 publishes only its address. Its other settings are taken to be the defaults. */
+/** Reads what `endpointMetadata` has written. */
 export const endpointOf = ({ metadata }: Pick<ServiceEntry, 'metadata'>): WriteEndpoint => ({
   address: metadata.otlp_http ?? '',
   corsOrigins: metadata.cors_origins?.split(' ') ?? [],
-  requestBytesMax: Number(metadata.request_bytes_max ?? 64 * 2 ** 20),
+  requestBytesMax: Number(metadata.request_bytes_max),
   recognisesRepeats: metadata.stores_repeats === undefined,
 });
