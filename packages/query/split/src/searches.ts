@@ -52,9 +52,7 @@ export function splitTraceSearch(ticket: TicketOf<'search'>): Split | undefined 
       for (const pending of results.toReversed()) {
         if (found.size >= limit) break;
         const result = await pending;
-        const { ranks } = result.outcome;
-        // A querier of the previous version ignores `part` and sends no ranks. Its result is that of the whole search.
-        if (ranks === undefined) return result;
+        const { ranks = {} } = result.outcome;
         taken.push(result);
         // A trace has its greatest rank in the newest sub-query that finds it.
         for (const row of result.batches.flatMap((batch) => searchRows.parse(batch)))

@@ -104,8 +104,7 @@ function splitAttributes(ticket: TicketOf<'metrics'>): Split {
       }),
     async merge(pending) {
       const results = await Promise.all(pending);
-      // A querier of the previous version ignores `share`, and returns all attributes.
-      const byAttribute = new Map(results.flatMap((result) => [...Map.groupBy(rowsOf(result), attributeOf)]));
+      const byAttribute = Map.groupBy(results.flatMap(rowsOf), attributeOf);
       const rows = [...byAttribute.keys()].sort().flatMap((attribute) => byAttribute.get(attribute)!);
       const isCut = results.some(({ outcome }) => outcome.isCut) || rows.length * steps.count > samplesMax;
       return isCut ? undefined : answerOf(rows, results);

@@ -191,7 +191,7 @@ describe('metrics of spans', () => {
     expect(split.subqueries([s(620)])).toMatchObject([0, 1].map((index) => ({ ...range, share: { index, count: 2 } })));
   });
 
-  it('say that compare() has sampled, even if a querier of an earlier version has not', async () => {
+  it('say that compare() has sampled if any sub-query has', async () => {
     const split = (await splitOf(spanMetrics('{} | compare({ status = error }) with(sample=true)')))!;
     const sampled = { baseline: 50, selection: 7 };
     const merged = await split.merge([result([]), result([], { sampled }), result([], { sampled })]);
