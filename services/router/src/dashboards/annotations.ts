@@ -3,7 +3,7 @@ import { type DashboardAnnotation, type DashboardEntry, libraryLimits } from '@s
 import { z } from 'zod';
 import { count, flag, one } from '../http/params.ts';
 import { builtInOf } from './built-in.ts';
-import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, valuesOf } from './call.ts';
+import { bodyOf, type Call, checked, notFound, valuesOf } from './call.ts';
 import { changedOwner, checkOwners } from './owners.ts';
 
 const timeHint = 'expected Unix time in milliseconds';
@@ -115,13 +115,11 @@ export async function findAnnotations(call: Call) {
   const { library, tenant, query } = call;
   if (one(query, 'type') === 'alert' || count(query, 'alertId') > 0) return [];
   const dashboardUid = one(query, 'dashboardUID') ?? (await namedDashboard(call, '', count(query, 'dashboardId'))).uid;
-  const found = await library
-    .annotations({
-      ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
-      ...{ fromMs: count(query, 'from'), toMs: count(query, 'to') || undefined, limit: count(query, 'limit') || 100 },
-      ...{ tags: valuesOf(query, 'tags').filter(Boolean), matchesAnyTag: flag(query, 'matchAny') },
-    })
-    .catch(noneIfUnimplemented);
+  const found = await library.annotations({
+    ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
+    ...{ fromMs: count(query, 'from'), toMs: count(query, 'to') || undefined, limit: count(query, 'limit') || 100 },
+    ...{ tags: valuesOf(query, 'tags').filter(Boolean), matchesAnyTag: flag(query, 'matchAny') },
+  });
   return found.map(annotationJson);
 }
 

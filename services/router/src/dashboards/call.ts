@@ -30,7 +30,7 @@ export function notFound(what: string): never {
   throw new GrpcError(Status.NOT_FOUND, `${what} not found`);
 }
 
-/** The list of a control plane that isn't upgraded yet is empty. */
+/** A control plane of version 0.5 has no documents, so their list is empty. */
 export function noneIfUnimplemented(error: GrpcError): never[] {
   if (error.code === Status.UNIMPLEMENTED) return [];
   throw error;

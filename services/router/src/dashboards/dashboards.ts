@@ -19,7 +19,7 @@ import { z } from 'zod';
 import { one, reject } from '../http/params.ts';
 import { noteChange } from '../http/record-requests.ts';
 import { builtInOf, entryOfBuiltIn } from './built-in.ts';
-import { bodyOf, type Call, noneIfUnimplemented, notFound, slugOf } from './call.ts';
+import { bodyOf, type Call, notFound, slugOf } from './call.ts';
 import { folderOf, foldersOf, placeJson, wantedFolder } from './folders.ts';
 import { changedOwner, checkOwners, mayChange } from './owners.ts';
 
@@ -112,7 +112,7 @@ async function put(call: Call, saving: Saving): Promise<ReturnType<typeof report
   }
   const uid = file.uid ?? existing?.uid ?? randomBytes(7).toString('hex');
   // A dashboard continues the versions of the one with its uid in the bin.
-  const [deleted] = existing ? [] : await library.archive({ tenant, uid }).catch(noneIfUnimplemented);
+  const [deleted] = existing ? [] : await library.archive({ tenant, uid });
   checkOwners(call, 'the dashboard with this uid in the bin', [deleted]);
   if (folder?.uid !== existing?.folderUid) checkOwners(call, 'the folder', [folder]);
   // The control plane rejects a new dashboard whose uid is taken. That is a conflict, and no change of the owner.

@@ -4,7 +4,7 @@ import type { DashboardEntry, DashboardFolder } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, one, reject } from '../http/params.ts';
 import { noteChange } from '../http/record-requests.ts';
-import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, pageOf, slugOf } from './call.ts';
+import { bodyOf, type Call, checked, notFound, pageOf, slugOf } from './call.ts';
 import { changedOwner, checkOwners } from './owners.ts';
 
 /** Older scripts name a folder by a number. The top level has 0. */
@@ -21,7 +21,7 @@ export async function foldersOf(
   { tenant, library, store }: Call,
   entries?: readonly DashboardEntry[],
 ): Promise<DashboardFolder[]> {
-  const saved = await library.folders({ tenant }).catch(noneIfUnimplemented);
+  const saved = await library.folders({ tenant });
   const folders = [...saved];
   for (const entry of entries ?? (await store.list(tenant))) {
     if (!entry.folder || entry.source === 'api' || entry.source === 'builtin' || folderOf(entry, folders)) continue;
