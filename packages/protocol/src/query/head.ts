@@ -24,7 +24,6 @@ export const headAction = defineAction({
     endMs: z.number().optional(),
     wanted: z.enum(['samples', 'exemplars', 'series', 'names', 'values', 'metadata']),
     usesLastOnly: z.boolean().optional(),
-    /** Writers of version 0.4 ignore these two, and return row groups with all labels. */
     readsStreams: z.boolean().optional(),
     usedLabels: z.array(z.string()).optional(),
     /** Whether matchers accept both spellings of `le` and `quantile`. Version 0.5 neither sends nor reads it. */

@@ -22,7 +22,7 @@ export interface HeadRequest extends Times, LabelRules {
   readonly wanted: 'samples' | 'exemplars' | 'series' | 'names' | 'values' | 'metadata';
   /** Whether the last sample of the times is enough, for floats of remote write. */
   readonly usesLastOnly?: boolean | undefined;
-  /** Whether samples may be returned as `HeadStreams`. Version 0.4 knows only row groups. */
+  /** Whether samples may be returned as `HeadStreams`. Otherwise they are returned as row groups. */
   readonly readsStreams?: boolean | undefined;
   /** Whether the matchers accept only one spelling of a bound, as a querier of version 0.5 expects. */
   readonly hasLiteralBounds?: boolean;
