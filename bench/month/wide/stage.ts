@@ -42,7 +42,10 @@ export const figureTitles = ['ms', 'CPU ms', 'requests', 'MB', 'peak MiB', 'requ
 
 let sentRounds = 0;
 
-/** Sends a span, a line and a sample of this moment, and a span that is up to three hours late. */
+/**
+ * Imitates ingest during a measurement. Sends a span, a log line and a sample with the current time, and a late span
+ * that started about one, two or three hours ago, in turn. So queries also meet uncommitted rows in earlier hours.
+ */
 async function sendRows({ otlpHttpUrl }: System): Promise<void> {
   const time = `${Date.now()}000000`;
   const resource = {

@@ -60,7 +60,7 @@ export interface HarnessOptions {
   readonly controlPlaneAheadMs?: number;
   /** The write-ahead logs that the control plane knows. Default: none. */
   readonly logs?: ClusterState['logs'];
-  /** The other services that it knows. Default: none. */
+  /** The services that the fake control plane lists. It doesn't add the writers that a test starts. Default: none. */
   readonly services?: ClusterState['services'];
   /** Whether writers treat the store as a remote one. */
   readonly hasCopies?: boolean;

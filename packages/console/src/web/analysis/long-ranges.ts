@@ -13,10 +13,13 @@ function isLongCount(...[path, { q, start, end, step }]: Parameters<Source['get'
   return path.startsWith('loki/') && step !== undefined && isLong(length / 1e6);
 }
 
-/** One waits for the store while the other computes. */
+/** Two keep the server busy: one can compute while the other waits for the object store. */
 const countsAtOnce = 2;
 
-/** Returns a function that wraps sources. Their counts over long ranges then take turns. */
+/**
+ * Creates a queue, and returns a function that attaches a source to it. All attached sources together run at most
+ * `countsAtOnce` counts over long ranges at a time. Further counts wait in order, and other requests don't wait.
+ */
 export function countQueue(): (source: Source) => Source {
   const waiting: (() => void)[] = [];
   let running = 0;

@@ -13,7 +13,10 @@ import { TimeLists } from '../series-index/time-lists.ts';
 
 const hasEqualBounds = ({ bounds }: Metric): boolean => bounds.length > 1 && new Set(bounds).size < bounds.length;
 
-/** Whether the points of a metric are floats or their deltas, which pages can hold. */
+/**
+ * Whether a roll-up keeps a compressed copy of this metric's samples. It does so for floats, including deltas,
+ * but not for native histograms, `target_info`, or a histogram that has the same bucket bound twice.
+ */
 export const isPacked = (metric: Metric): boolean =>
   !isNative(metric) && metric.kind !== 'target' && !hasEqualBounds(metric);
 

@@ -23,7 +23,10 @@ function renamedFields(schemas: readonly IcebergSchema[], current: IcebergSchema
     .map((field) => field.join(' '));
 }
 
-/** The ranges of field ids that the table has assigned, and that its schema lacks although they weren't retired. */
+/**
+ * The field ids of dropped columns, as ranges such as `7-9`: all ids that were ever assigned and aren't in the current
+ * schema. Retired columns are left out. They had no values when they were dropped, so caches and side files stay valid.
+ */
 function droppedIds(metadata: TableMetadata): string[] {
   const kept = [...namesOf(currentSchema(metadata)).keys(), metadata['last-column-id'] + 1];
   const ranges = joinRanges([...retiredIds(metadata), ...kept.map((id) => [id, id] as const)]);

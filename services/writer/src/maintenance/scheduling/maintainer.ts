@@ -25,7 +25,11 @@ export function maintainerOf(
   return rendezvous(tenant, [...left], idOf);
 }
 
-/** Whether no writer has version 0.6, which neither divides hours nor notices that a column is retired during its commit. */
+/**
+ * Whether all writers are newer than version 0.6. Two features wait for that. Dividing a table's hours does, because a
+ * writer of 0.6 maintains all hours of its tables. Retiring columns does, because such a writer wouldn't notice that a
+ * column was retired while it was committing values for it.
+ */
 export const areUpgraded = (writers: readonly ServiceEntry[]): boolean =>
   writers.every(({ metadata }) => metadata.maintained_hours === maintainerMetadata.maintained_hours);
 

@@ -57,14 +57,18 @@ async function planPages(store: MetricStore, { matchers }: Selection, times: Tim
       blocks.push({ rows, firstHour, hours: wanted });
       count += rows.hours.length;
     }
-    // A row takes about as much memory as eight samples.
+    // The plan holds a row for each selected series and day, which takes about as much memory as eight samples. These
+    // rows may use half of the query's limit on samples. `readStretches` gets the other half.
     if (8 * count > store.samplesMax / 2) return undefined;
   }
   const stretches = stretchesOf(raw, hours, times);
   return stretches && { blocks, stretches };
 }
 
-/** For each series, its samples in each stretch. Undefined if they are too many to hold. */
+/**
+ * Reads the stretches, the time ranges that pages don't serve, from data files and heads. Maps each series' number
+ * to its samples, indexed like `stretches`. Undefined beyond half of the limit on samples, or the limit on series.
+ */
 async function readStretches(
   { samplesMax }: MetricStore,
   selection: Selection,
