@@ -183,7 +183,7 @@ rules:
   alertmanagersSecret: ""
   # Secret with the key `webhooks`: URLs that are notified without an Alertmanager, such as Slack's. It has a URL in each line.
   webhooksSecret: ""
-  # Secret with the key `url`, of a service that pages when SignalDB stops calling it: docs/operations/heartbeat.md.
+  # Secret with the key `url`, of a service that alerts when SignalDB stops calling it: docs/operations/heartbeat.md.
   heartbeatSecret: ""
   # The console's URL in the links of alerts. Default: the host `tempo` of the ingress or the gateway.
   externalUrl: ""
