@@ -22,7 +22,7 @@ export interface MetricContext extends ScanContext, HeadOrigins {
   readonly config: QuerierConfig;
 }
 
-interface MetricRequest extends Pick<ReadRequest, 'view'>, Pick<MetricStore, 'onHalfWalked'> {
+interface MetricRequest extends Pick<ReadRequest, 'view' | 'waitedMs'>, Pick<MetricStore, 'onHalfWalked'> {
   readonly tenant: string;
   readonly otherTenants?: readonly string[] | undefined;
   readonly times: Times;
@@ -36,7 +36,7 @@ interface MetricRequest extends Pick<ReadRequest, 'view'>, Pick<MetricStore, 'on
  */
 export function useMetrics<T>(
   context: MetricContext,
-  { times: wanted, view, usesRollUps = false, onHalfWalked, ...tenants }: MetricRequest,
+  { times: wanted, view, waitedMs, usesRollUps = false, onHalfWalked, ...tenants }: MetricRequest,
   run: QueryRun,
   work: (store: MetricStore, listed: TenantTables, all: TenantStores) => Promise<T>,
 ): Promise<T> {
@@ -55,6 +55,7 @@ export function useMetrics<T>(
     tables: metricTables,
     times,
     view,
+    waitedMs,
     isLazy: usesRollUps,
   }));
   return scanTables(context, requests, run, async (listed) => {

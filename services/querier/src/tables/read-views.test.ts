@@ -14,8 +14,8 @@ function write(timeMs = t0) {
   return world.writeMany('metrics', [Buffer.from(JSON.stringify(request))], 'json');
 }
 
-async function ask(view: string | undefined, q = 'count(g)', tenant = 'default') {
-  const { batches, outcome } = await querier.get({ kind: 'promql', tenant, q, startMs: t0, endMs: t0, view });
+async function ask(view: string | undefined, q = 'count(g)', tenant = 'default', waitedMs?: number) {
+  const { batches, outcome } = await querier.get({ kind: 'promql', tenant, q, startMs: t0, endMs: t0, view, waitedMs });
   const result = parsePromqlResult(batches);
   return outcome.status === 'COMPLETE' && 'series' in result ? result.series[0]?.values[0] : outcome.status;
 }
@@ -79,4 +79,17 @@ it('lists the rows again if those of the view are gone', async () => {
   const expected = await ask('six', 'count(g offset 3h)').then(() => written - 1);
   await world.commit();
   expect(await ask('six')).toBe(expected);
+});
+
+it('serves a query from a barrier that began while it waited, unless its rows are gone', async () => {
+  const pass = stopClock();
+  const after = (waitedMs: number) => ask(undefined, 'count(g)', 'default', waitedMs);
+  await write();
+  const before = (await after(0)) as number;
+  await write();
+  pass(1000);
+  expect([await after(1001), await after(999)]).toEqual([before, before + 1]);
+  await write();
+  await world.commit();
+  expect(await after(1001)).toBe(before + 2);
 });

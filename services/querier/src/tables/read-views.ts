@@ -4,17 +4,16 @@ import type { Catalog } from '@signaldb/iceberg';
 import { allTime } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Tail, TailRequest } from '../barrier/ask-logs.ts';
+import { listedMsMax, type SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { SnapshotOptions } from './committed-files.ts';
 import { type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
 
 interface ViewOptions extends SnapshotOptions {
-  readonly barrier: { tail(request: TailRequest): Promise<Tail> };
+  readonly barrier: Pick<SharedBarrier, 'tail'>;
 }
 
 type Snapshots = Promise<(TableSnapshot | undefined)[]>;
 
-/** Writers keep what they have listed for longer than this. Later queries of a view see a later moment. */
-const viewMsMax = 2000;
 const viewsMax = 64;
 
 /** The tables of the first request. Later requests may have other times. */
@@ -24,13 +23,13 @@ class ReadView {
   readonly #tail: Promise<Tail>;
   readonly #byTimes = new Map<string, Snapshots>();
 
-  constructor(options: ViewOptions, { tenant, tables, batches }: TailRequest) {
+  constructor(options: ViewOptions, { tenant, tables, batches, waitedMs }: ViewRequest) {
     const loaded = new Map<string, ReturnType<Catalog['loadTable']>>();
     const loadTable: Catalog['loadTable'] = (namespace, name) =>
       loaded.get(name) ?? loaded.set(name, options.catalog.loadTable(namespace, name)).get(name)!;
     const lastLoaded: Catalog['lastLoaded'] = (namespace, name) => options.catalog.lastLoaded?.(namespace, name);
     this.#options = { ...options, catalog: { loadTable, lastLoaded } };
-    this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime });
+    this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime }, waitedMs);
   }
 
   snapshots({ tenant, tables, times, isLazy }: ViewRequest): Snapshots {
@@ -41,7 +40,11 @@ class ReadView {
   }
 }
 
-type ViewRequest = TailRequest & { readonly view?: string | undefined; readonly isLazy?: boolean | undefined };
+interface ViewRequest extends TailRequest {
+  readonly view?: string | undefined;
+  readonly waitedMs?: number | undefined;
+  readonly isLazy?: boolean | undefined;
+}
 
 const keyOf = ({ tenant, view, tables, batches }: ViewRequest): string => `${tenant} ${view} ${batches} ${tables}`;
 const isComplete = (table: TableSnapshot | undefined): boolean => !table?.reasons.length && !table?.setAside.length;
@@ -55,12 +58,13 @@ export class ReadViews {
     this.#options = options;
   }
 
-  /** The tables in the request's view. Undefined if that fails: the query then lists them itself. */
+  /** The tables in the request's view, or in one of its own. Undefined if that fails: the query then lists them itself. */
   async snapshots(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
     const key = keyOf(request);
     const known = this.#views.get(key);
-    const view = known && performance.now() - known.beganMs <= viewMsMax ? known : new ReadView(this.#options, request);
-    this.#views.set(key, view);
+    const view =
+      known && performance.now() - known.beganMs <= listedMsMax ? known : new ReadView(this.#options, request);
+    if (request.view !== undefined) this.#views.set(key, view);
     const tables = await view.snapshots(request).catch(() => undefined);
     if (!tables?.every(isComplete)) this.end(request);
     return tables;

@@ -80,7 +80,10 @@ export class ClusterStorage implements RuleStorage {
     const { host, owner, scheduler } = this.#options;
     return this.#call('querier', (querier, signal) => {
       const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner) };
-      const fetch = (attempt: AbortSignal) => this.#fetch(querier, sent, attempt);
+      const askedMs = performance.now();
+      // The queries in the scheduler's queue share a read barrier. Otherwise each would hold a slot for one of its own.
+      const waited = () => sent.kind === 'promql' && { waitedMs: Math.floor(performance.now() - askedMs) };
+      const fetch = (attempt: AbortSignal) => this.#fetch(querier, { ...sent, ...waited() }, attempt);
       return scheduler ? scheduler.run(expr, signal, fetch) : fetch(signal);
     });
   }
