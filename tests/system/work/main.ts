@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { createLogger, createMetrics, createReadiness, loadConfig, MemoryBudget } from '@signaldb/runtime';
 import { createSignaldb, signaldbConfig } from '@signaldb/signaldb';
 import type { Work } from './baseline.ts';
+import { countCollections } from './collections.ts';
 import { countWork, untilIdle } from './counter.ts';
 import { endStartup } from './fixed-machine.ts';
 import { queries, type Request, rowsPerRequest, writes } from './requests.ts';
@@ -73,6 +74,7 @@ await untilIdle();
 for (const [, step] of steps('warm-up', 2)) await step();
 const counts: Record<string, Work> = {};
 for (const [name, step] of steps('counted')) counts[name] = await countWork(step);
+counts.collections = countCollections();
 writeFileSync('counts.json', JSON.stringify(counts));
 // An orderly stop needs timers.
 process.exit(0);

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { Tidier } from './garbage.ts';
+import { ProcessTidier, Tidier } from './garbage.ts';
 import { processMemory } from './process-memory.ts';
 
 it('collects garbage only in a quiet or large process that has grown, and not again for memory that is in use', () => {
@@ -58,6 +58,34 @@ it('collects when tracked memory is released, not while it grows', () => {
   expect(after({})).toEqual([1, 0]);
   expect(after({ rows: 50 })).toEqual([1, 0]);
   expect(after({ rows: 0, garbage: 50 })).toEqual([2, 0]);
+});
+
+it.each([
+  // The share of a core, whether it is frugal, its MiB in use, and the collections in 100 s.
+  [0.02, true, 100, 20],
+  [0.2, false, 100, 5],
+  [0.2, true, 300, 5],
+  [0.8, true, 300, 20],
+  [0.8, false, 300, 0],
+  [0.8, false, 700, 50],
+])('rations collections: load %d, frugal %s, %d MiB', (share, isFrugal, usedMiB, expected) => {
+  let [cpuMs, garbageMiB, collections] = [0, 0, 0];
+  const memory = {
+    bytes: () => (usedMiB + garbageMiB) * 2 ** 20,
+    collectGarbage() {
+      [cpuMs, garbageMiB] = [cpuMs + 100, 0];
+      collections++;
+    },
+    releaseFreed() {},
+  };
+  const tidier = new ProcessTidier(memory, { isFrugal, cpuMs: () => cpuMs });
+  for (let second = 1; second <= 100; second++) {
+    // V8 itself keeps the garbage below 120 MiB.
+    [cpuMs, garbageMiB] = [cpuMs + 1000 * share, Math.min(120, garbageMiB + 60)];
+    tidier.check();
+    if ((1000 * second) % ProcessTidier.tickMs === 0) tidier.tick();
+  }
+  expect(collections).toBe(expected);
 });
 
 it('collects the garbage of a process in steps, once at a time', async () => {

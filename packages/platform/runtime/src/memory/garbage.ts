@@ -15,7 +15,7 @@ const MiB = 2 ** 20;
 const thresholds = {
   quietProcess: (least: number) => least + Math.max(10 * MiB, least / 12),
   frugalProcess: (least: number) => Math.max(280 * MiB, least + 24 * MiB, 1.2 * least - 50 * MiB),
-  // For separate services, and just after a collection. At full load, the rule above would collect all the time.
+  // For separate services, and while the two rules above have used their share of the CPU time.
   largeProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),
@@ -35,21 +35,33 @@ export interface Collectable {
   releaseFreed(): void;
 }
 
+/** After a collection, a process works this many times as long as it took. Returned pages have to be faulted in again. */
+const restFactor = 40;
+
+function processCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 /** Applies the rule to the memory of one process or thread. */
 export class Tidier {
   readonly #memory: Collectable;
   /** Without the tracked bytes. */
   #leastBytes = Number.NEGATIVE_INFINITY;
   #collecting: Promise<void> | undefined;
-  #restedAtMs = 0;
+  readonly #cpuMs: () => number;
+  /** The CPU time at which memory was last returned, and the CPU time that the last collection took. */
+  #returnedAtMs = 0;
+  #collectionMs = 0;
 
-  constructor(memory: Collectable) {
+  constructor(memory: Collectable, cpuMs: () => number = processCpuMs) {
     this.#memory = memory;
+    this.#cpuMs = cpuMs;
   }
 
-  /** Whether the last collection has taken at most a quarter of the time since it began. */
+  /** Whether the process has worked long enough since memory was last returned. */
   get isRested(): boolean {
-    return performance.now() >= this.#restedAtMs;
+    return this.#cpuMs() - this.#returnedAtMs >= restFactor * this.#collectionMs;
   }
 
   /** The incremental collection that is running. */
@@ -65,20 +77,72 @@ export class Tidier {
     this.#leastBytes = Math.min(this.#leastBytes, bytes - trackedBytes);
     const bytesMax = thresholds[situation](Math.max(0, this.#leastBytes + trackedBytes));
     if (bytes <= bytesMax) return;
+    this.#returnedAtMs = this.#cpuMs();
     memory.releaseFreed();
     if (memory.bytes() <= bytesMax) return;
-    const beganMs = performance.now();
-    this.#collecting = memory.collectInSteps?.().then(() => this.#onCollected(beganMs));
+    this.#collecting = memory.collectInSteps?.().then(() => this.#onCollected());
     if (this.#collecting) return;
     memory.collectGarbage();
-    this.#onCollected(beganMs);
+    this.#onCollected();
   }
 
-  #onCollected(beganMs: number): void {
+  #onCollected(): void {
     this.#memory.releaseFreed();
     this.#leastBytes = this.#memory.bytes() - (this.#memory.trackedBytes?.() ?? 0);
     this.#collecting = undefined;
-    this.#restedAtMs = beganMs + 4 * (performance.now() - beganMs);
+    this.#collectionMs = this.#cpuMs() - this.#returnedAtMs;
+  }
+}
+
+/** A process that uses more of a core than this is busy, and V8 collects its garbage often enough. */
+const quietShareMax = 0.25;
+/** Between these shares, it frees some memory, and returning that costs next to nothing. */
+const [idleProcessShareMax, lightShareMax] = [0.003, 0.05];
+
+/** The memory of a whole process. */
+export interface CollectableProcess extends Collectable {
+  /** The threads of a frugal process keep less of the memory that they free. */
+  setFrugal?(isFrugal: boolean): void;
+}
+
+export interface ProcessTidierOptions {
+  /** Whether the process may share its machine, so that it trades some CPU time for memory. */
+  readonly isFrugal: boolean;
+  /** Replaces the clock of the process' CPU time. */
+  readonly cpuMs?: () => number;
+}
+
+/** Chooses the rule for a process by its load. Unless that is light, collections get a small share of its CPU time. */
+export class ProcessTidier {
+  /** The interval at which `tick` has to be called. */
+  static readonly tickMs = 5000;
+  readonly #memory: CollectableProcess;
+  readonly #isFrugal: boolean;
+  readonly #cpuMs: () => number;
+  readonly #tidier: Tidier;
+  #tickedAtMs: number;
+
+  constructor(memory: CollectableProcess, { isFrugal, cpuMs = processCpuMs }: ProcessTidierOptions) {
+    this.#memory = memory;
+    this.#isFrugal = isFrugal;
+    this.#cpuMs = cpuMs;
+    this.#tidier = new Tidier(memory, cpuMs);
+    this.#tickedAtMs = cpuMs();
+  }
+
+  /** Call this often in a process without a memory limit. Its guard would act only when the machine is full. */
+  check(): void {
+    this.#tidier.collectIfGrown(this.#isFrugal && this.#tidier.isRested ? 'frugalProcess' : 'largeProcess');
+  }
+
+  /** Measures the load since the last call, and tidies a quiet process. */
+  tick(): void {
+    const share = (this.#cpuMs() - this.#tickedAtMs) / ProcessTidier.tickMs;
+    const [isQuiet, isLight] = [share <= quietShareMax, share <= lightShareMax];
+    this.#memory.setFrugal?.(isQuiet || this.#isFrugal);
+    if (isLight && share > idleProcessShareMax) this.#memory.releaseFreed();
+    if (isLight || (isQuiet && this.#tidier.isRested)) this.#tidier.collectIfGrown('quietProcess');
+    this.#tickedAtMs = this.#cpuMs();
   }
 }
 

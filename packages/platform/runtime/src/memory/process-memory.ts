@@ -1,15 +1,13 @@
 // Measures the memory of this process, and gives what it doesn't need back to the operating system.
 import v8 from 'node:v8';
 import koffi from 'koffi';
-import { type Collectable, collectGarbage, collectInSteps } from './garbage.ts';
+import { type CollectableProcess, collectGarbage, collectInSteps } from './garbage.ts';
 import { privateBytes } from './private-bytes.ts';
 
 /** What the guard needs from a process. */
-export interface ProcessMemory extends Collectable {
+export interface ProcessMemory extends CollectableProcess {
   /** How full the JavaScript heap is, from 0 to 1. At 1, V8 ends the process. */
   heapShare(): number;
-  /** The threads of a frugal process keep less of the memory that they free. */
-  setFrugal?(isFrugal: boolean): void;
 }
 
 /** V8's limit includes the young generation, which can't hold what stays. */

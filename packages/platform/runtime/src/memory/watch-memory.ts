@@ -4,8 +4,8 @@ import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
 import { findContainer } from './default-budget.ts';
-import { limitGarbageOfThreads, Tidier } from './garbage.ts';
-import { type ProcessMemory, processMemory } from './process-memory.ts';
+import { limitGarbageOfThreads, ProcessTidier } from './garbage.ts';
+import { processMemory } from './process-memory.ts';
 
 export interface WatchMemoryOptions extends Pick<MemoryBudgetOptions, 'services' | 'bytesMax'> {
   readonly logger: Logger;
@@ -18,24 +18,18 @@ const [checkMsMin, checkMsMax] = [20, 250];
 /** While the main thread works less of the time than this, a large budget is checked less often. */
 const [calmShareMax, calmCheckMsMax] = [0.1, 1000];
 const containerCheckMs = 200;
-const tidyMs = 5000;
-/** A process that uses more of a core than this is busy, and V8 collects its garbage often enough. */
-const quietShareMax = 0.25;
-/** Between these shares, it frees some memory, and returning that costs next to nothing. */
-const [idleShareMax, lightShareMax] = [0.003, 0.05];
 const warnMsMin = 60_000;
-
-/** The single process without a limit may share its machine, so it trades some CPU time for memory. */
-const isFrugal = ({ source, services }: MemoryBudget): boolean => source === 'machine' && services.length > 1;
 
 /** Creates the budget of this process, with its metrics, and runs its guard until the process ends. */
 export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions): MemoryBudget {
   const own = processMemory();
   const memory = new MemoryBudget({ ...options, process: own });
-  const tidier = new Tidier({ ...own, trackedBytes: () => memory.trackedBytes });
-  keepTidy(own, memory, tidier);
+  const { bytesMax, source, guard, services } = memory;
+  // The single process without a limit may share its machine.
+  const isFrugal = source === 'machine' && services.length > 1;
+  const tidier = new ProcessTidier({ ...own, trackedBytes: () => memory.trackedBytes }, { isFrugal });
+  everyTick(ProcessTidier.tickMs, () => tidier.tick());
   limitGarbageOfThreads();
-  const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
   const container = findContainer();
   if (container && bytesMax > container.bytesMax) {
@@ -51,8 +45,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   let before = performance.eventLoopUtilization();
   const check = () => {
     guard.check();
-    if (source === 'machine')
-      tidier.collectIfGrown(isFrugal(memory) && tidier.isRested ? 'frugalProcess' : 'largeProcess');
+    if (source === 'machine') tidier.check();
     const msMax =
       performance.eventLoopUtilization(before).utilization < calmShareMax ? untilTickMs(calmCheckMsMax) : checkMsMax;
     before = performance.eventLoopUtilization();
@@ -67,19 +60,6 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   };
   setTimeout(check, checkMsMin).unref();
   return memory;
-}
-
-function keepTidy(own: ProcessMemory, memory: MemoryBudget, tidier: Tidier): void {
-  let before = process.cpuUsage();
-  everyTick(tidyMs, () => {
-    const { user, system } = process.cpuUsage(before);
-    const share = (user + system) / 1000 / tidyMs;
-    const isQuiet = share <= quietShareMax;
-    own.setFrugal?.(isQuiet || isFrugal(memory));
-    if (share > idleShareMax && share <= lightShareMax) own.releaseFreed();
-    if (isQuiet) tidier.collectIfGrown('quietProcess');
-    before = process.cpuUsage();
-  });
 }
 
 function addMetrics(metrics: Metrics, memory: MemoryBudget): void {
