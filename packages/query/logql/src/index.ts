@@ -16,6 +16,7 @@ export {
   evaluateQuery,
   type MetricResult,
   type RangeRequest,
+  rangesIn,
   readsClock,
   type Steps,
   timesRead,

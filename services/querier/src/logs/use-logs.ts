@@ -31,10 +31,10 @@ export function useLogs<T>(
   const { times } = options;
   const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times, isLazy: true })) : [];
   return scanTables(context, requests, run, async (tenants) => {
-    const { outcome, signal } = run;
+    const { outcome, signal, onHalfDone } = run;
     const stats = new Stats();
     const result = await work({
-      rows: { windows: logWindows(context, tenants), signal, stats, memoryBytesMax: context.queryBytesMax },
+      rows: { windows: logWindows(context, tenants), signal, stats, memoryBytesMax: context.queryBytesMax, onHalfDone },
       async sourcesIn(wanted) {
         return (await Promise.all(tenants.map((logs) => new LogIndex(context, logs).sourcesIn(wanted)))).flat();
       },

@@ -54,6 +54,7 @@ export async function queryMetrics(
             ? { ...query, series: { ...query.series, share: ticket.share } }
             : query,
         tenants: [joinTenants(tenants.map((one) => withReach(one, query.reachNs)))],
+        onHalfDone: run.onHalfDone,
         hasOtherSpans: tenants.some(({ table }) => table.files.length + table.manifests.length > 0),
       }),
     );

@@ -22,9 +22,9 @@ export async function searchTraces(
   if (ticket.otherTenants) run.outcome.joinsTenants = true;
   return useSpansOf(context, tenantsOf(ticket), wanted, run, async (tenants) => {
     const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
-    const { signal, outcome } = run;
+    const { signal, outcome, onHalfDone } = run;
     const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
-    const options = { ...joinTenants(tenants), query, times, part, limit, spansMax, signal, inStage };
+    const options = { ...joinTenants(tenants), query, times, part, limit, spansMax, signal, inStage, onHalfDone };
     const { traces, ranks, inspected, total } = await search({
       ...options,
       hidesSpans: run.restrictions !== undefined,

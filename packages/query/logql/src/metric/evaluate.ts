@@ -294,7 +294,8 @@ export async function evaluateQuery(
   return { type, series, warnings: vector.length > seriesMax ? [`${excess}; returning partial results`] : [] };
 }
 
-function rangesIn(query: MetricQuery): RangeAggregation[] {
+/** The range aggregations of a query. Each of them scans the lines. */
+export function rangesIn(query: MetricQuery): RangeAggregation[] {
   if (query.type === 'range') return [query];
   if (query.type === 'binary') return [...rangesIn(query.left), ...rangesIn(query.right)];
   return 'operand' in query ? rangesIn(query.operand) : [];
