@@ -278,7 +278,9 @@ export function createIntake(options: IntakeOptions): Intake {
       const { result } = staged;
       newestMs = staged.newestMs();
       const key = recognisesRepeats && `${request.identity(result)}${after === undefined ? '' : `/${after}`}`;
-      const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
+      // The last request of a burst starts the write for all. If it fails, the WAL starts it after a few milliseconds.
+      const isAwaited = durability !== 'memory' && !turns.isFollowed(request);
+      const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited };
       const logRows = (rows: StagedRows, of: Append) =>
         logOnce(rows, of, () => ({ tables: tablesOf(rows.result), rows: rows.result.rows, bytes: payload.length }));
       const isWhole = !remainder && !result.excess && !agreed?.length;

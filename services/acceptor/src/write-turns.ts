@@ -50,6 +50,11 @@ export class WriteTurns {
     return running instanceof Task && running.isExclusive && !holder ? running : this.#newTask(write);
   }
 
+  /** Whether a small request should share its write of the WAL with others that wait for their turn. */
+  isFollowed({ bytes, isNeverDropped }: Write): boolean {
+    return this.#smallWaiting > 0 && bytes <= smallBytesMax && !isNeverDropped;
+  }
+
   /** Call this before a body is read. @throws Refusal if its sender is among the heaviest in an overload */
   check(write: Write): void {
     if (!this.#scheduler.isBusy || this.#isSpared(write)) return;

@@ -19,8 +19,8 @@ export interface Append {
   /** The content. Several parts are joined. They must not change until `durable` settles. */
   readonly payload: Uint8Array | readonly Uint8Array[];
   /**
-   * False if nobody waits for `durable`. Then the write to disk may start up to `deferMsMax` later, which saves writes if
-   * many small records arrive one by one. Default: true.
+   * False if nobody waits for `durable`, or further records are about to follow. Then the write to disk may start up to
+   * `deferMsMax` later, which saves writes if many small records arrive one by one. Default: true.
    */
   readonly isAwaited?: boolean;
 }

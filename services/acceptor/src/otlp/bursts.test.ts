@@ -1,5 +1,7 @@
-import { expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { Bursts } from './bursts.ts';
+
+afterEach(() => void jest.useRealTimers());
 
 function setUp() {
   const clock = { ms: 0 };
@@ -45,6 +47,24 @@ it('never delays a large request, a new connection, or one that sends right afte
   }
   expect(await send(['10.0.0.1 4000'], 1 << 20)).toBe(1);
   expect(await send(['10.0.0.2 4000'])).toBe(0);
+});
+
+it.each([
+  ['after 100 ms', [1000, 1000], 100],
+  ['when a connection has waited a quarter of its idle time', [1000, 200, 1000], 50],
+  ['at once when it is full', Array<number>(32).fill(1000), 0],
+])('begins a burst %s', async (_, idleTimesMs, expectedMs) => {
+  const { clock, bursts, send, sendEachSecond } = setUp();
+  await sendEachSecond(collectors(100), 3);
+  const peers = collectors(idleTimesMs.length);
+  clock.ms += 800;
+  await send(peers.filter((_, i) => idleTimesMs[i] === 200));
+  clock.ms += 200;
+  jest.useFakeTimers();
+  const beganMs = Date.now();
+  const waits = peers.map((peer) => bursts.serve(peer, 5000, async () => Date.now() - beganMs));
+  await jest.runAllTimersAsync();
+  expect(await Promise.all(waits)).toEqual(peers.map(() => expectedMs));
 });
 
 it('fails only the request whose work fails', async () => {

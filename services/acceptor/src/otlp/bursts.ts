@@ -1,16 +1,26 @@
 // A cluster has hundreds of Collectors, each of which sends a small request now and then. Served one by one, each request
 // finds the CPU's caches cold and gets an fsync of its own. So they wait for each other briefly, and are served in bursts.
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Cache } from '@signaldb/runtime/cache';
 
-const waitMs = 40;
-/** A connection that was answered more recently doesn't wait. So no client spends over a fifth of its time waiting. */
-const idleMsMin = 4 * waitMs;
+/** A request waits at most this share of its connection's idle time. So no client spends over a fifth of its time waiting. */
+const idleShareMax = 0.25;
+const waitMsMax = 100;
+/** A request that may wait less than this is served at once. */
+const waitMsMin = 40;
 /** A larger request doesn't wait, because its rows cost far more than its fsync. */
 const bytesMax = 64 << 10;
 /** With fewer requests a second from idle connections, too few would share a burst. */
 const requestsMin = 50;
+/** A burst with this many requests begins at once. Further ones would save little, and delay the others. */
+const burstRequestsMax = 32;
 const connectionsMax = 10_000;
+
+/** The requests that wait. They are served when the first of them is due. */
+interface Burst extends PromiseWithResolvers<void> {
+  requests: number;
+  dueMs: number;
+  timer?: NodeJS.Timeout;
+}
 
 export class Bursts {
   readonly #now: () => number;
@@ -19,7 +29,7 @@ export class Bursts {
   #second = 0;
   #requests = 0;
   #requestsBefore = 0;
-  #next: Promise<void> | undefined;
+  #next: Burst | undefined;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
@@ -28,16 +38,32 @@ export class Bursts {
   /** Serves a request of a connection, at once or with the next burst. */
   async serve<T>(peer: string, bytes: number, work: () => Promise<T>): Promise<T> {
     const nowMs = this.#now();
-    const isIdle = nowMs - (this.#answeredMs.get(peer) ?? nowMs) >= idleMsMin;
-    if (isIdle && bytes <= bytesMax && this.#count(nowMs) >= requestsMin) {
-      this.#next ??= sleep(waitMs).then(() => (this.#next = undefined));
-      await this.#next;
-    }
+    const waitMs = Math.min(waitMsMax, idleShareMax * (nowMs - (this.#answeredMs.get(peer) ?? nowMs)));
+    if (waitMs >= waitMsMin && bytes <= bytesMax && this.#count(nowMs) >= requestsMin) await this.#join(nowMs, waitMs);
     try {
       return await work();
     } finally {
       this.#answeredMs.set(peer, this.#now());
     }
+  }
+
+  /** Resolves with the next burst, which begins within `waitMs`. */
+  #join(nowMs: number, waitMs: number): Promise<void> {
+    this.#next ??= { ...Promise.withResolvers<void>(), requests: 0, dueMs: Number.POSITIVE_INFINITY };
+    const burst = this.#next;
+    if (++burst.requests === burstRequestsMax) this.#begin(burst);
+    else if (nowMs + waitMs < burst.dueMs) {
+      clearTimeout(burst.timer);
+      burst.dueMs = nowMs + waitMs;
+      burst.timer = setTimeout(() => this.#begin(burst), Math.floor(waitMs));
+    }
+    return burst.promise;
+  }
+
+  #begin(burst: Burst): void {
+    clearTimeout(burst.timer);
+    this.#next = undefined;
+    burst.resolve();
   }
 
   /** Counts a request, and returns the number of those in the previous second. */

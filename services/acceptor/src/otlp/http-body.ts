@@ -19,6 +19,8 @@ export interface BodyInfo {
   readonly tenant: string;
   /** Each of a tenant's signals has its own share of the memory, and its own turns. */
   readonly signal: string;
+  /** Decides when a body that has arrived is decompressed and used. It gets a low estimate of its size. Default: at once. */
+  readonly schedule?: <T>(bytes: number, work: () => Promise<T>) => Promise<T>;
 }
 
 /** `snappy` is its block format. */
@@ -42,9 +44,12 @@ export function bodyEncodingOf(
   );
 }
 
-/** A low estimate of a body's size when it is decompressed. 0 if the request doesn't say. */
+/** A low estimate of a body's size when it is decompressed. */
+const expectedBytes = (bytes: number, encoding: BodyEncoding): number => bytes * (encoding === 'identity' ? 1 : 3);
+
+/** The same before the body is read. 0 if the request doesn't state its length. */
 export const expectedBytesOf = ({ headers }: IncomingMessage, encoding: BodyEncoding): number =>
-  Number(headers['content-length'] ?? 0) * (encoding === 'identity' ? 1 : 3);
+  expectedBytes(Number(headers['content-length'] ?? 0), encoding);
 
 /** Reads request bodies. There is a size limit for each body and one for all of them together. */
 export interface BodyReader {
@@ -106,14 +111,17 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
   }
 
   return {
-    async read(request, { encoding, ...sender }, use) {
+    async read(request, { encoding, schedule, ...sender }, use) {
       const tenant = `${sender.tenant}/${sender.signal}`;
       try {
-        return await readBody(request, { memory, bytesMax: requestBytesMax, limitName, tenant }, async (raw, held) => {
-          if (encoding === 'identity') return use(raw);
-          const body = await uncompress(raw, encoding, tenant);
-          held.take(body.length);
-          return use(body);
+        return await readBody(request, { memory, bytesMax: requestBytesMax, limitName, tenant }, (raw, held) => {
+          const work = async () => {
+            if (encoding === 'identity') return use(raw);
+            const body = await uncompress(raw, encoding, tenant);
+            held.take(body.length);
+            return use(body);
+          };
+          return schedule ? schedule(expectedBytes(raw.length, encoding), work) : work();
         });
       } catch (error) {
         const reason = error instanceof GrpcError ? reasons[error.code] : undefined;

@@ -23,7 +23,7 @@ import type { SignalIntake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
 import { Bursts } from './bursts.ts';
-import { type BodyLimits, bodyEncodingOf, createBodyReader, expectedBytesOf } from './http-body.ts';
+import { type BodyInfo, type BodyLimits, bodyEncodingOf, createBodyReader, expectedBytesOf } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
 
@@ -79,12 +79,10 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       response.once('close', () => (isGone = true));
       const about = { tenant, signal, origin: source.origin, encoding: bodyEncodingOf(request.headers) };
       intake.turns.check({ ...about, bytes: expectedBytesOf(request, about.encoding) });
-      const answer = await bodies.read(request, about, async (body) => {
-        const write = async () => {
-          await intake.turns.wait({ ...about, bytes: body.length }, () => isGone);
-          return intake.otlp({ tenant, protocol: 'http', signal, encoding, body, ...source });
-        };
-        const { rejected } = await bursts.serve(peer, body.length, write);
+      const schedule: BodyInfo['schedule'] = (bytes, work) => bursts.serve(peer, bytes, work);
+      const answer = await bodies.read(request, { ...about, schedule }, async (body) => {
+        await intake.turns.wait({ ...about, bytes: body.length }, () => isGone);
+        const { rejected } = await intake.otlp({ tenant, protocol: 'http', signal, encoding, body, ...source });
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
       if (isGone) return;
