@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isMainThread } from 'node:worker_threads';
-import type { ByteReader } from '@signaldb/parquet';
+import type { ByteReader, SideFiles } from '@signaldb/parquet';
 import {
   blockingReader,
   type RegroupOptions,
@@ -14,7 +14,7 @@ import {
 import { orAfter } from '@signaldb/runtime/async';
 import { tidyBetweenTasks } from '@signaldb/runtime/garbage';
 import type { BuildOutcome, RollUpBuild, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
-import { kinds } from './kinds.ts';
+import { buildSideFilesOfLogs, kinds } from './kinds.ts';
 import { mergeSideFiles } from './merge.ts';
 import { rollUpKinds } from './roll-up-kinds.ts';
 
@@ -70,6 +70,8 @@ export const jobs = {
   /** Builds a side file of a data file. Throws ParquetError. */
   sideFile: (job: SideFileJob): Promise<Uint8Array> =>
     kinds[job.name]!.build(withFooter(job), job.table, diskReader(job.path)),
+
+  sideFilesOfLogs: (job: NamedFile): Promise<SideFiles> => buildSideFilesOfLogs(withFooter(job)),
 
   mergeSideFiles,
 

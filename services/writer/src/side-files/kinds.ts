@@ -1,7 +1,7 @@
 // The side files that are built from a finished data file. Their modules are loaded at their first use, because most
 // threads need few of them.
 import { summarizedLinesMin } from '@signaldb/log-engine/log-summary';
-import type { ByteReader } from '@signaldb/parquet';
+import type { ByteReader, SideFiles } from '@signaldb/parquet';
 import type { SideFilePart } from '@signaldb/side-files';
 import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
 
@@ -44,6 +44,15 @@ export const kinds: Readonly<Record<string, Builder>> = {
     },
   },
 };
+
+/** Builds the word index and the summary of a file of logs in one pass, which decodes its lines once. Throws ParquetError. */
+export async function buildSideFilesOfLogs(file: ByteReader): Promise<SideFiles> {
+  const { WordIndexBuilder } = await import('@signaldb/side-files/word-index');
+  const { buildLogSummary } = await import('@signaldb/log-engine/build-summary');
+  const words = new WordIndexBuilder();
+  const logSummary = await buildLogSummary(file, (rows) => words.add(rows));
+  return { wordIndex: words.finish(), logSummary };
+}
 
 /** Whether a side file is built from a stored data file with so many rows. Trace-id filters are built only from rows in memory. */
 export const isBuiltFromFile = (name: string, rows = Number.POSITIVE_INFINITY): boolean =>

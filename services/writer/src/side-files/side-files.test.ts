@@ -1,8 +1,11 @@
+import { hash } from 'node:crypto';
 import { expect, it } from '@jest/globals';
-import { ParquetError } from '@signaldb/parquet';
+import { rollUpFileOf } from '@signaldb/log-engine/testing/store-lines';
+import { type ByteReader, ParquetError } from '@signaldb/parquet';
 import type { PackedRows } from '@signaldb/parquet/thread';
 import { signalSideFiles } from '@signaldb/side-files';
 import { FileJobs } from './file-jobs.ts';
+import { buildSideFilesOfLogs, kinds } from './kinds.ts';
 import { mergeSideFiles } from './merge.ts';
 
 it('leaves out a side file that cannot be built, or that a part lacks or has damaged', async () => {
@@ -11,6 +14,24 @@ it('leaves out a side file that cannot be built, or that a part lacks or has dam
   expect(await signalSideFiles.buildOfRows({ packed, rowGroups: [Int32Array.of(0)] }, ['wordIndex'])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: {}, firstRowGroup: 0 }])).toEqual({});
   expect(await mergeSideFiles([{ sideFiles: { wordIndex: junk }, firstRowGroup: 0 }])).toEqual({});
+});
+
+it('builds the same side files of logs together as one by one, and reads the lines once', async () => {
+  const lineOf = (i: number) => [1_767_225_600_000_000_000n + BigInt(i), `paid ${hash('sha512', `${i}`)}`] as const;
+  const entries = Array.from({ length: 10_000 }, (_, i) => lineOf(i));
+  const data = (await rollUpFileOf([{ labels: { app: 'shop' }, entries }])).data!;
+  let bytesRead = 0;
+  const file: ByteReader = {
+    size: data.size,
+    read(start, end) {
+      bytesRead += end - start;
+      return data.read(start, end);
+    },
+  };
+  const build = (name: string) => kinds[name]!.build(data, 'logs', data);
+  const expected = { wordIndex: await build('wordIndex'), logSummary: await build('logSummary') };
+  expect(await buildSideFilesOfLogs(file)).toEqual(expected);
+  expect(bytesRead).toBeLessThan(1.5 * data.size);
 });
 
 it('passes on the errors of jobs, and runs another one after an aborted one', async () => {

@@ -38,12 +38,19 @@ const slotsMax = 4096;
 /** For the columns of one row group, or of two that are compared. */
 const cacheBytesMax = 32 << 20;
 
-/** Throws ParquetError. */
-export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
+/**
+ * Throws ParquetError.
+ * @param visit gets each row group before it is summarized. A column that both read is decoded once
+ */
+export async function buildLogSummary(
+  file: ByteReader,
+  visit?: (rows: RowGroup) => Promise<void>,
+): Promise<Uint8Array> {
   const cache = new Cache({ bytesMax: cacheBytesMax });
   const all = await openRowGroups(file, { cache, key: '' });
   const blocks: BlockInput<SummaryInfo>[] = [];
   for (const [firstRowGroup, rows] of all.entries()) {
+    await visit?.(rows);
     const block = await summarize(rows);
     if (block) blocks.push({ firstRowGroup, rowGroups: 1, ...block });
     cache.shrink(cache.bytes);

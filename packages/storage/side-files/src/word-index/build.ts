@@ -1,5 +1,5 @@
 // Builds a word index: for each block of rows, Bloom filters of the keys of its lines and of its trace ids.
-import { type Column, openRowGroups } from '@signaldb/columns';
+import { type Column, openRowGroups, type RowGroup } from '@signaldb/columns';
 import { fnv1aLowerCase } from '@signaldb/hash';
 import type { ByteReader } from '@signaldb/parquet';
 import { type FileRows, getBit, type PackedColumn } from '@signaldb/parquet/thread';
@@ -20,16 +20,28 @@ type Visitor = (bytes: Buffer, start: number, end: number) => void;
  */
 type BlockColumns = (name: string, visit: Visitor) => number | undefined;
 
-/** Builds the word index of a Parquet file of logs. One row group is in memory at a time. Throws ParquetError. */
-export async function buildWordIndex(file: ByteReader): Promise<Uint8Array> {
-  const groups: IndexedGroup[] = [];
-  for (const group of await openRowGroups(file)) {
+/** Builds the word index of a Parquet file of logs, from its row groups in their order. */
+export class WordIndexBuilder {
+  readonly #groups: IndexedGroup[] = [];
+
+  /** Throws ParquetError. */
+  async add(group: RowGroup): Promise<void> {
     const columns = await group.read(['body', 'body_value', 'trace_id']);
-    groups.push(
+    this.#groups.push(
       indexGroup(group.rows, (from, to) => (name, visit) => visitDecoded(columns.get(name), from, to, visit)),
     );
   }
-  return writeIndex(groups);
+
+  finish(): Uint8Array {
+    return writeIndex(this.#groups);
+  }
+}
+
+/** Builds the word index of a Parquet file of logs. One row group is in memory at a time. Throws ParquetError. */
+export async function buildWordIndex(file: ByteReader): Promise<Uint8Array> {
+  const builder = new WordIndexBuilder();
+  for (const group of await openRowGroups(file)) await builder.add(group);
+  return builder.finish();
 }
 
 /** Builds the same index from the rows of a file that is being written. This saves decoding the file. */

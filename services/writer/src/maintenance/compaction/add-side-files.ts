@@ -219,14 +219,25 @@ export function builtSideFiles(
   return async (path, key) => {
     const file = await openDataFile(path, table.state.metadata);
     const keys: string[] = [];
-    for (const name of names.filter((one) => isBuiltFromFile(one, Number(file.footer.num_rows)))) {
-      const bytes = await buildSideFile(context, table, { name, ...file });
+    const wanted = names.filter((name) => isBuiltFromFile(name, Number(file.footer.num_rows)));
+    const together = wanted.includes('logSummary') ? await buildTogether(context, table, file) : undefined;
+    for (const name of wanted) {
+      const bytes = together?.[name] ?? (await buildSideFile(context, table, { name, ...file }));
       if (!bytes) continue;
       await context.store.put(sideFileOf(key, name), bytes, { signal: context.stopping });
       keys.push(sideFileOf(key, name));
     }
     return keys;
   };
+}
+
+/** Builds all side files of a file of logs. Returns undefined if that is impossible for one of them. */
+async function buildTogether(context: MaintenanceContext, table: MaintainedTable, file: FileToRead) {
+  try {
+    return await context.jobs.run('sideFilesOfLogs', withTableNames(file, table.state.metadata), context.stopping);
+  } catch (error) {
+    return giveUp(context, table, error);
+  }
 }
 
 /** Builds a side file of a data file on this machine's disk. Returns undefined if that is impossible for this file. */
