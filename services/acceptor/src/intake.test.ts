@@ -47,8 +47,8 @@ it.each([
     const about = { tenant: 'a', signal: 'traces' } as const;
     await intake.turns.wait({ ...about, bytes: body.length }, () => false);
     await intake.otlp({ ...about, protocol: 'http', encoding: 'protobuf', body });
-    const records = await Array.fromAsync(log.read(1));
-    return records.some(({ payload }) => Buffer.compare(payload, body) === 0) ? 'on disk' : 'not on disk';
+    for await (const { payload } of log.read(1)) if (Buffer.compare(payload, body) === 0) return 'on disk';
+    return 'not on disk';
   });
   expect(await Promise.all(outcomes.map((outcome) => outcome.catch(({ reason }) => reason)))).toEqual(
     bodies.map((body) => (body === invalid ? 'invalid' : 'on disk')),
