@@ -48,6 +48,8 @@ export const queryOutcome = answerMessage(
     joinsTenants: z.boolean().optional(),
     /** For a part of a search, by the id of each trace: a decimal integer. Of all parts' traces, those with the greatest win. */
     ranks: z.record(z.string(), z.string()).optional(),
+    /** For a rule's query, except in SQL: the time for which the querier has worked on it, without any waits. */
+    workedMs: z.number().optional(),
     /** What each part of the work cost. Queries of other data than traces have none. */
     stages: z.array(queryStage).optional(),
   }),

@@ -22,6 +22,8 @@ export class Outcome {
   sampled: QueryOutcome['sampled'];
   /** For accounts with selectors. Indexes cover all rows, so what a query reads would reveal what hidden ones contain. */
   hidesCosts = false;
+  /** Set for a rule's query, when it has ended. */
+  workedMs: number | undefined;
   /** Includes the stages of repeated attempts, since they took time too. */
   readonly stages = new QueryStages();
 
@@ -80,7 +82,9 @@ export class Outcome {
   }
 
   get summary(): QueryOutcome {
-    const whole = this.#replacement ?? this.#own;
+    const { workedMs } = this;
+    const reported = this.#replacement ?? this.#own;
+    const whole = workedMs === undefined ? reported : { ...reported, workedMs };
     if (!this.hidesCosts) return whole;
     const metrics = { ...whole.metrics, inspectedBytes: 0, inspectedFiles: 0, inspectedSpans: 0 };
     return { ...whole, metrics, stages: [] };

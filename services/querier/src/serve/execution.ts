@@ -111,8 +111,10 @@ export class Execution {
     const { signal } = this.run;
     // Runners limit the queries of rules.
     if (slots && !isRule) return slots.run(this.#ticket, { signal, limitMs: this.#limitMs }, attempt);
-    new Task(taskPathOf(this.#ticket)).follow(signal);
-    return attempt(signal);
+    const task = new Task(taskPathOf(this.#ticket)).follow(signal);
+    return attempt(signal).finally(() => {
+      if (isRule) this.run.outcome.workedMs = Math.ceil(task.usedMs);
+    });
   }
 
   succeed(): void {

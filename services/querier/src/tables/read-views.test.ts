@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { otlpMetric, otlpRequest } from '@signaldb/metric-engine/testing/otlp-points';
-import { parsePromqlResult } from '@signaldb/protocol';
+import { parsePromqlResult, ruleOrigin } from '@signaldb/protocol';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
 
@@ -92,4 +92,13 @@ it('serves a query from a barrier that began while it waited, unless its rows ar
   await write();
   await world.commit();
   expect(await after(1001)).toBe(before + 2);
+});
+
+it('reports its work only for the query of a rule', async () => {
+  const ticket = { kind: 'promql', tenant: 'default', q: 'count(g)', startMs: t0, endMs: t0 } as const;
+  const workOf = async (more: object) => (await querier.get({ ...ticket, ...more })).outcome.workedMs;
+  expect([await workOf({ origin: ruleOrigin('Down', undefined) }), await workOf({})]).toEqual([
+    expect.any(Number),
+    undefined,
+  ]);
 });

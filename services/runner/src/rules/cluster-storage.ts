@@ -49,6 +49,11 @@ export interface StorageOptions {
   readonly signal: AbortSignal;
 }
 
+interface Answer {
+  readonly batches: readonly RecordBatch[];
+  readonly outcome: QueryOutcome;
+}
+
 const writeTimeoutMs = 15_000;
 const resultBytesMax = 128 << 20;
 
@@ -78,13 +83,14 @@ export class ClusterStorage implements RuleStorage {
   /** The complete result of a ticket. The scheduler knows it by `expr`. */
   run(ticket: Ticket, { name = '', expr }: Pick<RuleQuery, 'name' | 'expr'>): Promise<readonly RecordBatch[]> {
     const { host, owner, scheduler } = this.#options;
-    return this.#call('querier', (querier, signal) => {
+    return this.#call('querier', async (querier, signal) => {
       const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner) };
       const askedMs = performance.now();
       // The queries in the scheduler's queue share a read barrier. Otherwise each would hold a slot for one of its own.
       const waited = () => sent.kind === 'promql' && { waitedMs: Math.floor(performance.now() - askedMs) };
       const fetch = (attempt: AbortSignal) => this.#fetch(querier, { ...sent, ...waited() }, attempt);
-      return scheduler ? scheduler.run(expr, signal, fetch) : fetch(signal);
+      const answer = scheduler ? scheduler.run(expr, signal, fetch, ({ outcome }) => outcome.workedMs) : fetch(signal);
+      return (await answer).batches;
     });
   }
 
@@ -134,7 +140,7 @@ export class ClusterStorage implements RuleStorage {
     }
   }
 
-  async #fetch(querier: FlightClient, ticket: Ticket, signal: AbortSignal): Promise<readonly RecordBatch[]> {
+  async #fetch(querier: FlightClient, ticket: Ticket, signal: AbortSignal): Promise<Answer> {
     const { host, config } = this.#options;
     const timeoutMs = config.queryTimeoutMs;
     const answer =
@@ -148,7 +154,7 @@ export class ClusterStorage implements RuleStorage {
     if (outcome.status !== 'COMPLETE')
       throw new GrpcError(Status.UNAVAILABLE, `the result would be incomplete: ${outcome.reasons.join('; ')}`);
     if (outcome.isCut) throw tooLarge(`${'limit' in ticket ? ticket.limit : config.seriesMax} series`);
-    return batches;
+    return { batches, outcome };
   }
 
   #seal(message: Uint8Array): Uint8Array {

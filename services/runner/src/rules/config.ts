@@ -105,7 +105,9 @@ export const rulesConfig = defineConfig({
     .int()
     .min(1)
     .default(2)
-    .describe('How many queries of one tenant’s rules a runner runs at once, for each of four classes of duration'),
+    .describe(
+      'How many queries of one tenant’s rules a runner runs at once, for each of four classes of duration. Light queries have 16 times as many slots',
+    ),
   seriesMax: z
     .number()
     .int()

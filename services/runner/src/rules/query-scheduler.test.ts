@@ -49,3 +49,22 @@ it('runs a fast query at once beside many slow ones, of which only a few run', a
   stop.abort();
   expect((await slow).map(({ status }) => status)).toEqual(Array(8).fill('rejected'));
 });
+
+it.each([
+  [249, 16],
+  [250, 1],
+  [undefined, 1],
+])('of queries that have worked for %s ms, runs %i at once', async (workedMs, expected) => {
+  const scheduler = new QueryScheduler(1, { now: () => 0, after: () => () => {} });
+  let [running, most] = [0, 0];
+  async function query(): Promise<void> {
+    most = Math.max(most, ++running);
+    await setImmediate();
+    running--;
+  }
+  const run = (_: unknown, i: number) => scheduler.run(`${i}`, new AbortController().signal, query, () => workedMs);
+  await Promise.all(Array.from({ length: 40 }, run));
+  expect(most).toBe(1);
+  await Promise.all(Array.from({ length: 40 }, run));
+  expect(most).toBe(expected);
+});

@@ -1,6 +1,7 @@
 // A multilevel feedback queue for the queries of one tenant's rules. A query waits only for those that were about as
 // fast as itself last time. One that outlasts its level's time moves to a slower level. If that level is full, the query
-// is cancelled and waits there, so the number of running queries stays bounded.
+// is cancelled and waits there, so the number of running queries stays bounded. Light queries spend most of their time
+// waiting for other services, above all in a storm, so more of them run at once.
 import { Cache } from '@signaldb/runtime/cache';
 import type { Clock } from './clock.ts';
 
@@ -43,14 +44,20 @@ class Level {
   }
 }
 
+/** A query is light if the querier has worked on it for less than this. */
+const lightMsMax = 250;
+const lightSlotsFactor = 16;
 const queriesKnownMax = 20_000;
 const urgentAttemptsMax = 4;
 const preempted = Symbol('preempted');
+
+type Query<T> = (signal: AbortSignal) => Promise<T>;
 
 export class QueryScheduler {
   readonly #clock: Clock;
   /** For queries that haven't run yet. Many slow ones may arrive together, so they get little time. */
   readonly #trial: Level;
+  readonly #light: Level;
   /** From the fastest to the slowest. */
   readonly #levels: readonly Level[];
   /** By the text of the query. The least recently run is first. */
@@ -60,25 +67,34 @@ export class QueryScheduler {
     const slow = new Level(slots, Infinity);
     const medium = new Level(slots, 10_000, slow);
     this.#clock = clock;
+    this.#light = new Level(lightSlotsFactor * slots, 10_000, slow);
     this.#trial = new Level(slots, 1000, medium);
     this.#levels = [new Level(slots, 2000, medium), medium, slow];
   }
 
   /** Runs a query, perhaps several times. It has to end when its signal aborts. */
-  async run<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  async run<T>(
+    text: string,
+    signal: AbortSignal,
+    query: Query<T>,
+    workedMsOf?: (result: T) => number | undefined,
+  ): Promise<T> {
     // A query that was fast has probably been held up by others. It goes first, and stays out of the slow level a while.
-    const wasFast = this.#known.get(text) === this.#levels[0];
+    const usual = this.#known.get(text);
+    const wasFast = usual === this.#levels[0] || usual === this.#light;
     for (let attempts = 0; ; attempts++) {
       const isUrgent = wasFast && attempts < urgentAttemptsMax;
-      const level = isUrgent ? this.#levels[Math.min(attempts, 1)]! : (this.#known.get(text) ?? this.#trial);
+      const level = isUrgent && attempts > 0 ? this.#levels[1]! : (this.#known.get(text) ?? this.#trial);
       await level.enter(signal, isUrgent);
       const result = await this.#attempt(text, level, signal, query);
-      if (result !== preempted) return result;
+      if (result === preempted) continue;
+      if ((workedMsOf?.(result) ?? Infinity) < lightMsMax) this.#known.set(text, this.#light);
+      return result;
     }
   }
 
   /** Runs a query that has a slot of a level, and frees the slot. */
-  async #attempt<T>(text: string, entered: Level, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>) {
+  async #attempt<T>(text: string, entered: Level, signal: AbortSignal, query: Query<T>) {
     const clock = this.#clock;
     let level = entered;
     const beganMs = clock.now();
