@@ -13,12 +13,22 @@ import { type Measurement, measure, type Plan } from './fleet/measure.ts';
 import { type ProtocolName, protocols } from './fleet/protocols.ts';
 import { peer, processCluster, runningServer, type StartStore, singleProcess } from './fleet/stores.ts';
 import type { StreamOptions } from './fleet/stream.ts';
-import { printAgainstSingle, printAgainstVersion, printComparison, printIngest, printQueries } from './fleet/tables.ts';
+import {
+  printAgainstSingle,
+  printAgainstVersion,
+  printComparison,
+  printIngest,
+  printQueries,
+  printStates,
+  warmOf,
+} from './fleet/tables.ts';
+import { type Timeline, timelineOf } from './fleet/timeline.ts';
+import type { WarmPlan } from './fleet/warm.ts';
 import { peerNames, titleOf } from './metrics/databases.ts';
 import { programAt, userPath } from './program.ts';
 import { figure, hardware } from './report.ts';
 
-const [minuteMs, hourMs] = [60_000, 3_600_000];
+const minuteMs = 60_000;
 
 export async function main(args: string[]): Promise<void> {
   if (args.includes('--logs')) return measureLogs(args.filter((arg) => arg !== '--logs'));
@@ -56,6 +66,13 @@ export async function main(args: string[]): Promise<void> {
   if (!printComparison(all)) process.exitCode = 1;
   if (flags.signaldb && flags.against && !printAgainstVersion(all[0]!, all[1]!)) process.exitCode = 1;
   if (single && !printAgainstSingle(all[0]!, single, shape.protocol === 'remote-write')) process.exitCode = 1;
+  const warm = warmOf(all);
+  if (!plan.warm || warm.length === 0) return;
+  console.log(`\nWarm: new queries after ${figure(plan.warm.queries)} others, during ingest and across an hour's end.`);
+  printQueries(warm);
+  if (!printComparison(warm)) process.exitCode = 1;
+  if (flags.signaldb && flags.against && !printAgainstVersion(warm[0]!, warm[1]!)) process.exitCode = 1;
+  if (!printStates(all)) process.exitCode = 1;
 }
 
 function flagsOf(args: string[]) {
@@ -75,6 +92,9 @@ function flagsOf(args: string[]) {
     restart: option,
     kill: option,
     rounds: text,
+    warm: text,
+    'warm-rounds': text,
+    lead: text,
     only: { type: 'string', default: '' },
     // The stores
     signaldb: { type: 'boolean', default: true },
@@ -128,18 +148,36 @@ function shapeOf(flags: Flags): Shape {
   };
 }
 
+/** SignalDB commits within five minutes, and maintains its tables within one more. */
+const maintenanceSeconds = 420;
+
+const settleMsOf = (flags: Flags): number =>
+  1000 * integerOf(flags, 'settle', flags.day || flags['cross-hour'] ? maintenanceSeconds : 0, 0);
+
+/** The time from the stream's end to the hour's end. Whole intervals give subqueries the same steps in each run. */
+const leadMsOf = (flags: Flags): number =>
+  intervalMs * Math.ceil((minuteMs * integerOf(flags, 'lead', 12) + settleMsOf(flags)) / intervalMs);
+
+function warmPlanOf(flags: Flags): WarmPlan | undefined {
+  const hindrance = (['dir', 'cross-hour', 'day'] as const).find((flag) => flags[flag]);
+  const queries = integerOf(flags, 'warm', hindrance ? 0 : 2000, 0);
+  if (queries === 0) return undefined;
+  if (hindrance) throw flagError(`--warm can't be used with --${hindrance}`);
+  const rounds = integerOf(flags, 'warm-rounds', 2 + (1000 * maintenanceSeconds) / intervalMs);
+  return { queries, rounds, leadMs: leadMsOf(flags) };
+}
+
 function planOf(flags: Flags): Plan {
-  // SignalDB commits within five minutes, and maintains its tables within one more.
-  const settleSeconds = flags.day || flags['cross-hour'] ? 420 : 0;
   return {
     isRealTime: !flags.fast && !flags.day,
     connections: integerOf(flags, 'connections', 8),
     senders: integerOf(flags, 'senders', 50),
-    settleMs: 1000 * integerOf(flags, 'settle', settleSeconds, 0),
+    settleMs: settleMsOf(flags),
     restart: flags.kill ? 'SIGKILL' : flags.restart || flags.day ? 'SIGTERM' : undefined,
     end: flags.dir || flags['node-flag'] ? 'SIGTERM' : 'SIGKILL',
     queryRounds: integerOf(flags, 'rounds', 3, 0),
     kinds: new RegExp(flags.only),
+    warm: warmPlanOf(flags),
   };
 }
 
@@ -185,19 +223,12 @@ function storesOf(flags: Flags): NamedStore[][] {
 /** The stores run at the same time, and get each query in turn. */
 async function runTogether(stores: readonly NamedStore[], flags: Flags, plan: Plan): Promise<Measurement[]> {
   const turns = new Alternation(stores.length);
-  const runs = stores.map((store) => run(store, flags, plan, turns).finally(() => turns.leave()));
+  const leadMs = flags['cross-hour'] ? undefined : leadMsOf(flags);
+  const timeline = timelineOf({ rounds: shapeOf(flags).rounds, isRealTime: plan.isRealTime, leadMs }, Date.now());
+  const runs = stores.map((store) => run(store, flags, plan, turns, timeline).finally(() => turns.leave()));
   // If one fails, the others still have to stop their processes.
   await Promise.allSettled(runs);
   return Promise.all(runs);
-}
-
-/** The end of a stream that is sent now. It is a multiple of the interval, so subqueries have the same steps in each run. */
-function endOf({ rounds }: Shape, isRealTime: boolean, crossesHour: boolean): number {
-  const now = Math.floor(Date.now() / intervalMs) * intervalMs;
-  const endMs = isRealTime ? now + rounds * intervalMs : now;
-  if (!crossesHour) return endMs;
-  const afterHourMs = Math.min(10 * minuteMs, Math.floor(rounds / 2) * intervalMs);
-  return (isRealTime ? Math.ceil : Math.floor)((endMs - afterHourMs) / hourMs) * hourMs + afterHourMs;
 }
 
 /** With `--dir`, a store that has the stream from an earlier run is only queried. */
@@ -206,6 +237,7 @@ async function run(
   flags: Flags,
   plan: Plan,
   turns: Alternation,
+  timeline: Timeline,
 ): Promise<Measurement> {
   const shape = shapeOf(flags);
   const dir = flags.dir ? join(userPath(flags.dir), id) : await mkdtemp(join(tmpdir(), 'signaldb-bench-fleet-'));
@@ -218,13 +250,12 @@ async function run(
     ? stored.pods === shape.pods && stored.rounds === shape.rounds && stored.protocol === shape.protocol
     : (await readdir(dataDir)).length === 0;
   if (!isUsable) throw flagError(`${dir} has another stream or an incomplete one; delete it, or choose another --dir`);
-  const newEndMs = () => endOf(shape, plan.isRealTime, flags['cross-hour']);
-  const onSent = (stream: StreamOptions) => writeFile(streamFile, JSON.stringify(stream));
+  const stream = stored ?? { ...shape, endMs: timeline.endMs };
+  // The clock of stored data must not go back.
+  const clockBackMs = stored ? 0 : timeline.clockBackMs;
+  const onSent = () => writeFile(streamFile, JSON.stringify(stream));
   try {
-    return await measure(
-      { name, start, turns, dir: dataDir, stored, newStream: () => ({ ...shape, endMs: newEndMs() }), onSent },
-      plan,
-    );
+    return await measure({ name, start, turns, dir: dataDir, stream, isStored: !!stored, clockBackMs, onSent }, plan);
   } finally {
     if (!flags.dir) await rm(dir, { recursive: true, force: true });
   }

@@ -1,14 +1,16 @@
-// Runs one store through the phases of the benchmark: ingest, a restart if asked for, and the queries.
+// Runs one store through the phases of the benchmark: ingest, a restart if asked for, the first queries, and those of
+// a server that has run for long.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { uncompressed } from '../kit/sender.ts';
-import { cpuOf, peakMemoryOf, runTimeMsOf } from '../process-usage.ts';
+import { cpuOf, peakMemoryOf } from '../process-usage.ts';
 import { watchPss } from '../pss.ts';
 import type { Alternation } from './alternation.ts';
+import { ask, sumOf, type Timing } from './ask.ts';
+import { intervalMs } from './cluster.ts';
 import { completenessOf, queriesOf } from './queries.ts';
-import { type Result, resultOf } from './results.ts';
 import { type Sent, sendStream } from './send.ts';
 import type { StartStore, Store } from './stores.ts';
-import { type StreamOptions, startOf } from './stream.ts';
+import { fleetStream, type StreamOptions, startOf } from './stream.ts';
+import { laterRoundsOf, measureWarm, type Warm, type WarmPlan } from './warm.ts';
 
 export interface Plan {
   readonly isRealTime: boolean;
@@ -22,6 +24,7 @@ export interface Plan {
   readonly end: 'SIGTERM' | 'SIGKILL';
   readonly queryRounds: number;
   readonly kinds: RegExp;
+  readonly warm: WarmPlan | undefined;
 }
 
 export interface Ingest extends Sent {
@@ -39,22 +42,13 @@ export interface Recovery {
   readonly wrongResponses: number;
 }
 
-export interface Timing {
-  readonly kind: string;
-  readonly round: number;
-  /** The request for a stream that ends at time 0. Only equal requests are compared. */
-  readonly key: string;
-  readonly ms: number;
-  readonly cpuMs: number;
-  /** Or why the request failed. */
-  readonly result: Result | string;
-}
-
 export interface Measurement {
   readonly name: string;
   readonly ingest?: Ingest | undefined;
   readonly recovery?: Recovery | undefined;
   readonly timings: readonly Timing[];
+  readonly warm?: Warm | undefined;
+  /** Until the end of `timings`. */
   readonly peakBytes: number;
 }
 
@@ -64,47 +58,66 @@ export interface Run {
   readonly dir: string;
   /** Shared with the stores that run at the same time. */
   readonly turns: Alternation;
-  /** The stream that the directory has already. */
-  readonly stored: StreamOptions | undefined;
-  /** Chooses the times of a new stream, when the store is ready. */
-  newStream(): StreamOptions;
+  readonly stream: StreamOptions;
+  /** Whether the directory has the stream already. */
+  readonly isStored: boolean;
+  /** How far the stream's clock is behind the machine's. */
+  readonly clockBackMs: number;
   /** Called when the store has acknowledged all of the stream. */
-  onSent(stream: StreamOptions): Promise<void>;
+  onSent(): Promise<void>;
 }
 
 const recoveryMsMax = 120_000;
 const probePauseMs = 250;
-const sumOf = ({ pids }: Store, usage: (pid: number) => number): number =>
-  pids.reduce((sum, pid) => sum + usage(pid), 0);
 
 export async function measure(run: Run, plan: Plan): Promise<Measurement> {
-  const { name, start, dir, stored, newStream, onSent, turns } = run;
+  const { name, start, dir, stream, isStored, clockBackMs, onSent, turns } = run;
   const awaitOthers = () => turns.step(name, async () => {});
-  let store = await turns.step(name, () => start(dir));
+  let store = await turns.step(name, () => start(dir, clockBackMs));
   // The kernel knows the exact peak of one process. Those of several would count different moments and shared pages.
   using pss = store.pids.length > 1 ? watchPss(() => store.pids) : undefined;
   const peakSoFar = () => pss?.peakBytes() ?? sumOf(store, peakMemoryOf);
   try {
     await awaitOthers();
-    const stream = stored ?? newStream();
     console.error(
       `${name} (process ${store.pids.join(', ')}): the stream ends at ${new Date(stream.endMs).toISOString()}`,
     );
-    const ingest = stored ? undefined : { ...(await measureIngest(store, stream, plan, run)), peakBytes: peakSoFar() };
-    await onSent(stream);
+    const later = plan.warm ? laterRoundsOf(plan.warm) : 0;
+    const requests = fleetStream({
+      ...stream,
+      rounds: stream.rounds + later,
+      endMs: stream.endMs + later * intervalMs,
+    });
+    const send = (rounds: number, isRealTime: boolean) => {
+      const urls = stream.protocol === 'otlp' ? store.otlpUrls : store.remoteWriteUrls;
+      return sendStream({ ...stream, rounds }, { ...plan, isRealTime, clockBackMs, urls }, requests);
+    };
+    const sendAll = () => send(stream.rounds, plan.isRealTime);
+    const ingest = isStored
+      ? undefined
+      : { ...(await measureIngest(store, sendAll, plan, run)), peakBytes: peakSoFar() };
+    await onSent();
     let recovery: Recovery | undefined;
     if (plan.restart) {
       console.error(`restarting ${name} with ${plan.restart} …`);
       await store.end(plan.restart);
       const endedAt = performance.now();
-      store = await start(dir);
+      store = await start(dir, clockBackMs);
       if (plan.restart === 'SIGKILL') recovery = await measureRecovery(store, stream, endedAt);
     }
     console.error(`querying ${name} …`);
     const timings = await measureQueries(store, stream, plan, run);
     await awaitOthers();
     const peakBytes = Math.max(ingest?.peakBytes ?? 0, peakSoFar());
-    return { name, ingest, recovery, timings, peakBytes };
+    const measurement = { name, ingest, recovery, timings, peakBytes };
+    if (!plan.warm) return measurement;
+    console.error(`querying ${name} during ingest, until after the hour's end …`);
+    const warmRun = {
+      ...{ store, stream, clockBackMs, firstRound: plan.queryRounds, kinds: plan.kinds },
+      sendRound: () => send(1, true),
+      inTurn: <T>(work: () => Promise<T>) => turns.step(name, work),
+    };
+    return { ...measurement, warm: await measureWarm(warmRun, plan.warm) };
   } finally {
     await store.end(plan.end);
   }
@@ -112,17 +125,16 @@ export async function measure(run: Run, plan: Plan): Promise<Measurement> {
 
 async function measureIngest(
   store: Store,
-  stream: StreamOptions,
+  sendAll: () => Promise<Sent>,
   plan: Plan,
-  { name, turns }: Run,
+  { name, turns, stream, clockBackMs }: Run,
 ): Promise<Omit<Ingest, 'peakBytes'>> {
-  if (plan.isRealTime) await sleep(Math.max(0, startOf(stream) - Date.now()));
+  if (plan.isRealTime) await sleep(Math.max(0, startOf(stream) + clockBackMs - Date.now()));
   const cpuSeconds = () => sumOf(store, (pid) => cpuOf(pid).total);
   const storeBefore = cpuSeconds();
-  const urls = stream.protocol === 'otlp' ? store.otlpUrls : store.remoteWriteUrls;
   const send = async () => {
     const [startedAt, senderBefore] = [performance.now(), cpuOf(process.pid).total];
-    const sent = await sendStream(stream, { ...plan, urls });
+    const sent = await sendAll();
     const seconds = (performance.now() - startedAt) / 1000;
     return { ...sent, seconds, senderCpuSeconds: cpuOf(process.pid).total - senderBefore };
   };
@@ -137,30 +149,11 @@ async function measureIngest(
   };
 }
 
-/** The time ends with the response's last byte. */
-async function ask(
-  { apiUrl }: Store,
-  request: string,
-  endMs: number,
-): Promise<{ ms: number; result(): Result | string }> {
-  const startedAt = performance.now();
-  try {
-    const response = await fetch(`${apiUrl}/api/v1/${request}`, { headers: uncompressed });
-    const body = Buffer.from(await response.arrayBuffer());
-    return {
-      ms: performance.now() - startedAt,
-      result: () => (response.ok ? resultOf(String(body), endMs) : `${response.status} ${String(body).slice(0, 300)}`),
-    };
-  } catch (error) {
-    return { ms: performance.now() - startedAt, result: () => String((error as Error).cause ?? error) };
-  }
-}
-
 async function measureRecovery(store: Store, stream: StreamOptions, endedAt: number): Promise<Recovery> {
   const { request, samples } = completenessOf(stream);
   let wrongResponses = 0;
   for (; performance.now() - endedAt < recoveryMsMax; await sleep(probePauseMs)) {
-    const result = (await ask(store, request, stream.endMs)).result();
+    const { result } = await ask(store, request, stream.endMs);
     if (typeof result === 'string') continue;
     if (Number(result['{}']?.[1]) === samples) return { seconds: (performance.now() - endedAt) / 1000, wrongResponses };
     wrongResponses++;
@@ -179,13 +172,8 @@ async function measureQueries(
     const keys = queriesOf({ ...stream, endMs: 0 }, round);
     for (const [i, { kind, request }] of queriesOf(stream, round).entries()) {
       if (!kinds.test(kind)) continue;
-      await turns.step(name, async () => {
-        const before = sumOf(store, runTimeMsOf);
-        const { ms, result } = await ask(store, request, stream.endMs);
-        // The total falls when a thread ends, because only running threads are counted.
-        const cpuMs = Math.max(0, sumOf(store, runTimeMsOf) - before);
-        timings.push({ kind, round, key: keys[i]!.request, ms, cpuMs, result: result() });
-      });
+      const timing = await turns.step(name, () => ask(store, request, stream.endMs));
+      timings.push({ kind, round, key: keys[i]!.request, ...timing });
     }
   }
   return timings;

@@ -13,23 +13,32 @@ const pointsMax = 240;
 const request = (path: string, parameters: Record<string, string | number>): string =>
   `${path}?${new URLSearchParams(Object.entries(parameters).map(([name, value]): [string, string] => [name, String(value)]))}`;
 
-/** The queries of one round. Their results depend on the stream's end only by their timestamps. */
-export function queriesOf(stream: StreamOptions, round: number): Query[] {
+export const heaviestKind = 'p99 of all jobs';
+
+/**
+ * The queries of one round. Their results depend on the stream's end only by their timestamps.
+ * @param later how many rounds of samples have followed the stream. The queries' times move by as many
+ */
+export function queriesOf(stream: StreamOptions, round: number, later = 0): Query[] {
   const cluster = new Cluster(stream.pods);
   let picked = 0;
   /** Each query has another pod, so that none finds what an earlier one has read. */
   const pick = () => {
     const slot = (1237 * ++picked + 571 * round) % stream.pods;
-    return cluster.namesOf(slot, cluster.generationAt(slot, stream.rounds - 1));
+    return cluster.namesOf(slot, cluster.generationAt(slot, stream.rounds + later - 1));
   };
   const oneOf = (...texts: string[]) => texts[round % texts.length]!;
-  const [first, last] = [startOf(stream) / 1000, stream.endMs / 1000];
+  const [first, last] = [startOf(stream), stream.endMs].map((ms) => (ms + later * intervalMs) / 1000) as [
+    number,
+    number,
+  ];
   // The steps of two rounds never coincide.
-  const end = last - ((7 * round) % 30);
+  const earlier = (seconds: number) => (1000 * (seconds - ((7 * round) % 30)) - Math.floor(round / 30)) / 1000;
+  const end = earlier(last);
   const step = (Math.ceil(stream.rounds / pointsMax) * intervalMs) / 1000;
   const window = `${Math.max(120, step + 30)}s`;
   const instant = (query: string) => request('query', { query, time: end });
-  const range = (query: string) => request('query_range', { query, start: first + end - last + step, end, step });
+  const range = (query: string) => request('query_range', { query, start: earlier(first + step), end, step });
   // Prometheus applies the times of a list only roughly, so lists cover the whole stream.
   const list = (path: string, match?: string) =>
     request(path, { start: first - round, end: last, ...(match && { 'match[]': match }) });
@@ -51,7 +60,7 @@ export function queriesOf(stream: StreamOptions, round: number): Query[] {
     "the cluster's CPU by node, with a join": range(
       `sum by (node) (sum by (namespace, pod) (rate(${cpu}[${window}])) * on (namespace, pod) group_left (node) max by (namespace, pod, node) (kube_pod_info))`,
     ),
-    'p99 of all jobs': range(p99(job, '')),
+    [heaviestKind]: range(p99(job, '')),
     'values of `namespace`': list('label/namespace/values'),
     "one job's share of errors by route": range(errorRatio('route', `${job}="${pick().job}"`)),
     "a namespace's memory against its limits": instant(usageOfLimit(`namespace="${pick().namespace}"`)),

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTransient, postUntilAccepted, type Reply } from '../kit/sender.ts';
 import { protocols } from './protocols.ts';
-import { fleetStream, type StreamOptions } from './stream.ts';
+import { fleetStream, type Request, type StreamOptions } from './stream.ts';
 
 export interface SendOptions {
   /** They get the requests in turn, as behind a load balancer. */
@@ -12,6 +12,8 @@ export interface SendOptions {
   readonly connections: number;
   /** Whether a request waits for the time of its samples. Otherwise it is sent as soon as a connection is free. */
   readonly isRealTime: boolean;
+  /** How far the stream's clock is behind the machine's. */
+  readonly clockBackMs?: number;
 }
 
 export interface Sent {
@@ -26,9 +28,17 @@ export interface Sent {
 const retryPauseMs = 200;
 const retryMsMax = 120_000;
 
-/** @throws if a request is rejected as invalid, or keeps failing for two minutes */
-export async function sendStream(stream: StreamOptions, options: SendOptions): Promise<Sent> {
-  const { urls, senders, connections, isRealTime } = options;
+/**
+ * @param rounds yields the requests, of which this sends `stream.rounds` rounds. A later call can continue with it
+ * @throws if a request is rejected as invalid, or keeps failing for two minutes
+ */
+export async function sendStream(
+  stream: StreamOptions,
+  options: SendOptions,
+  rounds: Iterator<Request[]> = fleetStream(stream),
+): Promise<Sent> {
+  const { urls, senders, connections, isRealTime, clockBackMs = 0 } = options;
+  const now = () => Date.now() - clockBackMs;
   let turn = 0;
   const sent: Sent = { samples: 0, bytes: 0, failedRequests: 0, delayMsMax: 0 };
   let isOver = false;
@@ -43,23 +53,21 @@ export async function sendStream(stream: StreamOptions, options: SendOptions): P
     return postUntilAccepted(url, headers, body, { retry, timeout: retryMsMax });
   };
   try {
-    let isFirstRound = true;
-    for (const requests of fleetStream(stream)) {
-      const queue = requests.values();
+    for (let round = 0; round < stream.rounds; round++) {
+      const queue = (rounds.next().value as Request[]).values();
       const sendEach = async () => {
         for (const { shard, dueMs, samples, body } of queue) {
           if (isOver) return;
           const bytes = await body();
-          if (isRealTime && dueMs > Date.now()) await sleep(dueMs - Date.now());
+          if (isRealTime && dueMs > now()) await sleep(dueMs - now());
           await send(shard, bytes);
           sent.samples += samples;
           sent.bytes += bytes.length;
-          if (isRealTime && !isFirstRound) sent.delayMsMax = Math.max(sent.delayMsMax, Date.now() - dueMs);
+          if (isRealTime && round > 0) sent.delayMsMax = Math.max(sent.delayMsMax, now() - dueMs);
         }
       };
       // A round ends before the next one begins, so that the samples of each series arrive in order.
       await Promise.all(Array.from({ length: connections }, sendEach));
-      isFirstRound = false;
     }
     return sent;
   } finally {

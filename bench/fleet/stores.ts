@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, StartClusterOptions } from '../../tests/system/cluster.ts';
 import { compileServices } from '../../tests/system/programs.ts';
+import { clockBackFlag } from '../kit/clock.ts';
 import { launch, type SystemOptions, startSystem } from '../kit/system.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
 
@@ -24,8 +25,8 @@ export interface Store {
   end(signal: NodeJS.Signals): Promise<void>;
 }
 
-/** Starts a store with the data in a directory, and waits until it is ready. */
-export type StartStore = (dir: string) => Promise<Store>;
+/** Starts a store with the data in a directory, and waits until it is ready. Only SignalDB's clock can be set back. */
+export type StartStore = (dir: string, clockBackMs: number) => Promise<Store>;
 
 const urlsOf = (acceptors: readonly string[], router: string) => ({
   remoteWriteUrls: acceptors.map((url) => `${url}/api/v1/write`),
@@ -35,8 +36,9 @@ const urlsOf = (acceptors: readonly string[], router: string) => ({
 
 export const singleProcess =
   (options: SystemOptions): StartStore =>
-  async (dir) => {
-    const { pid, otlpHttpUrl, tempoUrl, end } = await startSystem({ ...options, dir });
+  async (dir, clockBackMs) => {
+    const nodeFlags = [clockBackFlag(clockBackMs), ...(options.nodeFlags ?? [])];
+    const { pid, otlpHttpUrl, tempoUrl, end } = await startSystem({ ...options, nodeFlags, dir });
     return { pids: [pid], ...urlsOf([otlpHttpUrl], tempoUrl), end };
   };
 
@@ -71,11 +73,12 @@ export function processCluster(
   const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
   let stopped: Cluster | undefined;
   const programs = checkout ? compileServicesOf(checkout) : compileServices();
-  return async (dir) => {
+  return async (dir, clockBackMs) => {
     // After a restart, each process has the same address.
     for (const process of stopped?.processes.values() ?? []) process.start();
     await stopped?.ready();
-    const cluster = stopped ?? (await launch({ ...counts, dir, flags, programs }));
+    const cluster =
+      stopped ?? (await launch({ ...counts, dir, flags, programs, nodeFlags: [clockBackFlag(clockBackMs)] }));
     await sleep(balanceMs);
     const portsOf = (role: string) =>
       [...cluster.processes.keys()].filter((name) => name.startsWith(role)).map(cluster.portsOf);

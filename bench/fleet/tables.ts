@@ -1,7 +1,9 @@
 // Prints the measurements of the stores side by side, and compares their results with Prometheus'.
 import { titleOf } from '../metrics/databases.ts';
 import { figure, geometricMean, printTable } from '../report.ts';
-import type { Ingest, Measurement, Timing } from './measure.ts';
+import type { Timing } from './ask.ts';
+import { intervalMs } from './cluster.ts';
+import type { Ingest, Measurement } from './measure.ts';
 import { differenceOf } from './results.ts';
 
 const median = (values: readonly number[]): number =>
@@ -96,6 +98,34 @@ const meanMs = ({ timings }: Measurement) =>
   geometricMean(
     Array.from(Map.groupBy(timings, ({ kind }) => kind).values(), (all) => median(all.map(({ ms }) => ms))),
   );
+
+/** The measurements with their warm queries in place of the first ones. Stores without any are left out. */
+export const warmOf = (all: readonly Measurement[]): Measurement[] =>
+  all.flatMap(({ name, peakBytes, warm }) => (warm ? [{ name, peakBytes, timings: warm.timings }] : []));
+
+/** Prints both states side by side. Returns false if a store's timed queries began more than a round late. */
+export function printStates(all: readonly Measurement[]): boolean {
+  const row = (title: string, cell: (measurement: Measurement) => number | undefined) => [
+    title,
+    ...all.map(cell).map((ms) => (ms ? figure(ms) : '-')),
+  ];
+  const ofWarm = (value: (warm: Measurement) => number) => (one: Measurement) => warmOf([one]).map(value)[0];
+  const worstMs = ({ timings }: Measurement) =>
+    geometricMean(
+      Array.from(Map.groupBy(timings, ({ kind }) => kind).values(), (own) => Math.max(...own.map(({ ms }) => ms))),
+    );
+  printTable([
+    ['geometric mean of the kinds, ms', ...all.map(({ name }) => name)],
+    row('cold: median', meanMs),
+    row('cold: worst', worstMs),
+    row('warm: median', ofWarm(meanMs)),
+    row('warm: worst', ofWarm(worstMs)),
+  ]);
+  const late = all.filter(({ warm }) => warm && warm.lateMs > intervalMs);
+  for (const { name, warm } of late)
+    console.log(`${name}: the warm queries began ${figure(warm!.lateMs / 1000)} s late; raise --lead.`);
+  return late.length === 0;
+}
 
 /** Prints how a run compares with that of another version. Returns false if results differ. */
 export function printAgainstVersion(own: Measurement, other: Measurement): boolean {
