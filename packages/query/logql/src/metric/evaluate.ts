@@ -9,7 +9,6 @@ import {
   computeLabels,
   Frame,
   type Grouping,
-  groupLabels,
   hasSamples,
   isComparison,
   isSetOperator,
@@ -171,7 +170,7 @@ class Evaluation {
       matcher!.operator === '=' && others.length === 0 ? [[matcher!.name, matcher!.value] as const] : [],
     );
     const absent = this.#constant(labelsFrom(fixed), 1);
-    return setOperation(this.#frame, 'unless', () => [], [absent], await this.#source(range));
+    return setOperation(this.#frame, 'unless', { without: false, names: [] }, [absent], await this.#source(range));
   }
 
   async #aggregation({ operator, parameter, grouping = allTogether, operand }: VectorAggregation): Promise<Vector> {
@@ -208,8 +207,13 @@ class Evaluation {
     const [first, second] = [await this.vector(left), await this.vector(right)];
     if (isSetOperator(operator)) {
       // The result keeps its empty labels.
-      const labelsOf = groupLabels(matching);
-      return setOperation(frame, operator, (labels) => labelsOf(withoutEmpty(labels)), first, second);
+      return setOperation(
+        frame,
+        operator,
+        { ...matching, labelsOf: ({ labels }) => withoutEmpty(labels) },
+        first,
+        second,
+      );
     }
     // This makes the result of a division by 0 NaN.
     if (operator === '/')

@@ -24,14 +24,16 @@ import { negate, scalarWithScalar, setOperation, vectorWithScalar, vectorWithVec
 import { workOf, workPerHistogram, workPerPause } from '../vector/budget.ts';
 import { canFold, Fold, InnerFold, NeedsLabels } from '../vector/fold.ts';
 import type { Frame } from '../vector/frame.ts';
-import { groupLabels, metricName } from '../vector/labels.ts';
+import { metricName } from '../vector/labels.ts';
 import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
 import { dropNames } from '../vector/relabel.ts';
 import { limitRatio } from '../vector/sampling.ts';
 import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import { evaluateInfo } from './info.ts';
+import { consumerOfLeft, isInfallible, keepsName, yieldsSingly } from './operands.ts';
 import { type EvaluateSteps, exceeds, foldedParts, joinedParts } from './parts.ts';
 import {
+  type Consumer,
   endSeries,
   type HistogramUse,
   lastTimeMs,
@@ -60,12 +62,16 @@ export const evaluateVector = (scope: Scope, node: Expression): Promise<Vector> 
 export const evaluateScalar = (scope: Scope, node: Expression): Promise<Scalar> =>
   evaluate(scope, node) as Promise<Scalar>;
 
-async function evaluate(outer: Scope, node: Expression): Promise<Vector | Scalar> {
+async function evaluate(outer: Scope, node: Expression, consumer?: Consumer): Promise<Vector | Scalar> {
   const { budget, options } = outer.session;
   const { used } = budget;
   // Awaiting before the descent keeps a long chain of operators from filling the stack.
   await options.signal?.throwIfAborted();
-  const value = await evaluateNode({ ...outer, histogramUse: histogramUseBelow(node, outer.histogramUse) }, node);
+  const value = await evaluateNode(
+    { ...outer, histogramUse: histogramUseBelow(node, outer.histogramUse) },
+    node,
+    consumer,
+  );
   const size = Array.isArray(value) ? sizeOf(value, outer.grid.steps) : value.length;
   // The operands are garbage now.
   budget.used = used + size;
@@ -80,13 +86,13 @@ function histogramUseBelow(node: Expression, use: HistogramUse): HistogramUse {
   return ['histogram_count', 'histogram_sum', 'histogram_avg'].includes(node.name) ? (use ?? 'totals') : 'buckets';
 }
 
-async function evaluateNode(scope: Scope, node: Expression): Promise<Vector | Scalar> {
+async function evaluateNode(scope: Scope, node: Expression, consumer?: Consumer): Promise<Vector | Scalar> {
   const frame = scope.session.frame(scope.grid, node.start);
   switch (node.kind) {
     case 'number':
       return frame.scalar(node.value);
     case 'selector':
-      return (await evaluateByWalk(scope, node)) ?? selectInstant(scope, node, 'values');
+      return (await evaluateByWalk(scope, node)) ?? selectInstant(scope, node, 'values', consumer);
     case 'negation': {
       const operand = await evaluate(scope, node.operand);
       return Array.isArray(operand) ? negate(frame, operand) : operand.map((value) => -value);
@@ -96,7 +102,7 @@ async function evaluateNode(scope: Scope, node: Expression): Promise<Vector | Sc
     case 'aggregate':
       return evaluateAggregate(scope, node);
     case 'call':
-      return (await evaluateByWalk(scope, node)) ?? evaluateCall(scope, node);
+      return (await evaluateByWalk(scope, node)) ?? evaluateCall(scope, node, consumer);
     default:
       throw new TypeError(`a ${node.type} has no value at each step`);
   }
@@ -104,10 +110,12 @@ async function evaluateNode(scope: Scope, node: Expression): Promise<Vector | Sc
 
 async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise<Vector | Scalar> {
   const { operator, bool, matching } = node;
-  const left = await evaluate(scope, node.left);
+  const left = await evaluate(scope, node.left, consumerOfLeft(node));
+  // An alert mostly begins with a condition that nothing meets.
+  const isEmpty = Array.isArray(left) && left.length === 0 && operator !== 'or';
+  if (isEmpty && scope.session.options.ignoresAnnotations && isInfallible(node.right)) return left;
   const right = await evaluate(scope, node.right);
-  if (isSetOperator(operator))
-    return setOperation(frame, operator, groupLabels(matching), left as Vector, right as Vector);
+  if (isSetOperator(operator)) return setOperation(frame, operator, matching, left as Vector, right as Vector);
   const operation = { operator, bool };
   if (Array.isArray(left)) {
     if (Array.isArray(right)) return vectorWithVector(frame, operation, matching, left, right);
@@ -179,8 +187,8 @@ async function evaluateFolded(scope: Scope, operand: InstantSelector | Call, cre
   const fold = createFold();
   try {
     await (operand.kind === 'call'
-      ? evaluateCall(scope, operand, fold)
-      : selectInstant(scope, operand, 'values', fold));
+      ? evaluateCall(scope, operand, { fold })
+      : selectInstant(scope, operand, 'values', { fold }));
   } catch (error) {
     const hasTooManySeries = exceeds(error, 'seriesMax') && fold.size === 0;
     const retried = hasTooManySeries && (await evaluateByWalk(scope, operand, { createFold, hasTooManySeries }));
@@ -191,16 +199,6 @@ async function evaluateFolded(scope: Scope, operand: InstantSelector | Call, cre
 }
 
 const isRangeFunction = (name: string): name is RangeFunctionName => name in rangeFunctions;
-
-const keepsName = (name: string): boolean => name === 'first_over_time' || name === 'last_over_time';
-
-/** Whether each series of an expression can be computed alone. Series of several metrics may be equal without their names. */
-function yieldsSingly(node: Expression): node is InstantSelector | Call {
-  if (node.kind !== 'call') return node.kind === 'selector';
-  const range = node.args.find((arg) => arg.kind === 'range');
-  if (!range || node.name === 'absent_over_time') return false;
-  return keepsName(node.name) || range.matchers.some(({ name, values }) => name === '__name__' && values?.size === 1);
-}
 
 /** Returns nothing unless both the source and the function support a walk through time. */
 async function evaluateByWalk(
@@ -222,7 +220,7 @@ async function evaluateByWalk(
   return createFold || keepsName(name) ? walked.vector : dropNames(frame, walked.vector);
 }
 
-async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vector | Scalar> {
+async function evaluateCall(scope: Scope, node: Call, consumer: Consumer = {}): Promise<Vector | Scalar> {
   const { name, args } = node;
   const [first] = args;
   const frame = scope.session.frame(scope.grid, (args.find(({ type }) => type === 'vector') ?? first ?? node).start);
@@ -240,7 +238,7 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
   if (!isRangeFunction(name))
     return instantFunctions[name]({ frame, node, vector, scalars, strings, edgesMs: scope.session.edgesMs });
   const range = args.find((arg) => arg.type === 'matrix')!;
-  const whole = (): Promise<Vector> => evaluateRangeCall(scope, frame, name, range, scalars, fold);
+  const whole = (): Promise<Vector> => evaluateRangeCall(scope, frame, name, range, scalars, consumer);
   return range.kind === 'subquery' ? evaluateSubqueryCall(scope, name, range, whole) : whole();
 }
 
@@ -306,8 +304,9 @@ async function evaluateRangeCall(
   name: RangeFunctionName,
   range: RangeSelector | Subquery,
   scalars: readonly Scalar[],
-  fold: Fold | undefined,
+  consumer: Consumer,
 ): Promise<Vector> {
+  const { fold } = consumer;
   const { budget } = frame;
   const ranges = modifiedRanges(scope, range);
   const modified = ranges && modifiedFunction(name, ranges);
@@ -333,7 +332,7 @@ async function evaluateRangeCall(
         compute({ frame, input, windows, first, end, scalars });
         if (end < windows.count) await budget.pause();
       }
-      const result = endSeries(frame, input.labels, vector, fold);
+      const result = endSeries(frame, input.labels, vector, consumer);
       if (name === 'rate' || name === 'increase') checkCounterName(frame, result, checkedNames);
       if (budget.recordWork(work)) await budget.pause();
     }

@@ -152,10 +152,19 @@ function addLatest(frame: Frame, input: StoredSeries, windows: Windows, wanted: 
   }
 }
 
-/** Ends the current series of a frame. If it has samples, it goes to the fold, or else to the vector. */
-export function endSeries(frame: Frame, labels: Labels, vector: Vector, fold: Fold | undefined): Series {
-  const series = fold ? frame.borrow(labels) : frame.take(labels);
-  if (!hasSamples(series)) return series;
+/** What the operator above an expression does with each series, so that the expression needn't keep them all. */
+export interface Consumer {
+  /** Takes the series instead of the returned vector. */
+  readonly fold?: Fold;
+  /** The operator removes the floats that fail this test. A series that has no other samples may be left out. */
+  readonly passes?: (value: number) => boolean;
+}
+
+/** Ends the current series of a frame. If it has wanted samples, it goes to the fold, or else to the vector. */
+export function endSeries(frame: Frame, labels: Labels, vector: Vector, { fold, passes }: Consumer): Series {
+  const isWanted = !passes || frame.mayPass(passes);
+  const series = fold || !isWanted ? frame.borrow(labels) : frame.take(labels);
+  if (!isWanted || !hasSamples(series)) return series;
   if (fold) fold.add(series);
   else vector.push(series);
   return series;
@@ -164,9 +173,14 @@ export function endSeries(frame: Frame, labels: Labels, vector: Vector, fold: Fo
 /**
  * Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker.
  * `smoothed` changes values, but not times.
- * @param fold takes the series instead of the returned vector
  */
-export async function selectInstant(scope: Scope, node: InstantSelector, wanted: Wanted, fold?: Fold): Promise<Vector> {
+export async function selectInstant(
+  scope: Scope,
+  node: InstantSelector,
+  wanted: Wanted,
+  consumer: Consumer = {},
+): Promise<Vector> {
+  const { fold } = consumer;
   const { session, grid } = scope;
   const frame = session.frame(grid, node.start);
   const ends = shiftedGrid(scope, node);
@@ -181,7 +195,7 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
       if (isSmoothed) addSmoothed(frame, withoutStale(input), windows, ends);
       else addLatest(frame, input, windows, wanted);
-      const { steps } = endSeries(frame, input.labels, vector, fold);
+      const { steps } = endSeries(frame, input.labels, vector, consumer);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }
     if (isStreamed) session.countSeries(fold.size - groups);

@@ -2,7 +2,7 @@
 // step, because two series with the same matching labels may follow each other in time.
 import { QueryError } from '@signaldb/query-kit/errors';
 import { multiply } from '../histogram/arithmetic.ts';
-import { arithmetic, type Matching, type SampleOperator, type SetOperator } from '../operators.ts';
+import { arithmetic, type Grouping, type Matching, type SampleOperator, type SetOperator } from '../operators.ts';
 import { workOf, workPerLabel } from './budget.ts';
 import type { Frame } from './frame.ts';
 import { keptBy, LabelGroups } from './label-groups.ts';
@@ -17,6 +17,7 @@ import {
   type Scalar,
   type Series,
   sampleOf,
+  sizeOf,
   stepsWithSamples,
   type Vector,
 } from './series.ts';
@@ -70,27 +71,52 @@ export async function vectorWithScalar(
   return dropsName(operation) ? dropNames(frame, vector) : vector.filter(hasSamples);
 }
 
-/** Evaluates `and`, `or` and `unless`. Series match if `labelsOf` gives equal labels for them. */
+/** How the series of a set operator match. */
+export interface SetMatching extends Grouping {
+  /** Returns the labels of a series that count. Default: all. */
+  readonly labelsOf?: (series: Series) => Labels;
+}
+
+/** Evaluates `and`, `or` and `unless`. */
 export function setOperation(
   frame: Frame,
   operator: SetOperator,
-  labelsOf: (labels: Labels) => Labels,
+  matching: SetMatching,
   left: Vector,
   right: Vector,
 ): Vector {
   const [filtered, other] = operator === 'or' ? [right, left] : [left, right];
-  const groups = new LabelGroups();
-  const divide = (vector: Vector) => groups.divide(vector, ({ labels }) => labelsOf(labels));
-  const others = divide(other);
+  const kept = filtered.length === 0 ? [] : filterByMatch(frame, matching, operator === 'and', filtered, other);
+  return operator === 'or' ? mergeEqual(frame, [...left, ...kept]) : kept;
+}
+
+/** Keeps the samples that have a match in `other` at their step, or those that have none. */
+function filterByMatch(
+  frame: Frame,
+  matching: SetMatching,
+  keepsMatched: boolean,
+  vector: Vector,
+  other: Vector,
+): Vector {
+  const { labelsOf = labelsOfSeries } = matching;
+  const groups = new LabelGroups(keptBy(matching));
+  // With one step, matching series always have samples at the same step.
+  if (frame.steps === 1) {
+    for (const series of other) if (hasSamples(series)) groups.numberOf(labelsOf(series));
+    const { size } = groups;
+    const isMatched = (series: Series): boolean => size > 0 && groups.numberOf(labelsOf(series)) < size;
+    const kept = vector.filter((series) => hasSamples(series) && isMatched(series) === keepsMatched);
+    frame.budget.used -= sizeOf(vector, 1) - sizeOf(kept, 1);
+    return kept;
+  }
+  const others = groups.divide(other, labelsOf);
   const partners = new Partners(frame.steps);
-  const keepsMatched = operator === 'and';
   const isKept = (step: number) => (partners.seriesAt(step) !== undefined) === keepsMatched;
-  for (const [group, members] of divide(filtered).entries()) {
+  for (const [group, members] of groups.divide(vector, labelsOf).entries()) {
     if (members.length > 0) partners.load(others[group] ?? []);
     for (const series of members) frame.filter(series, isKept);
   }
-  const kept = filtered.filter(hasSamples);
-  return operator === 'or' ? mergeEqual(frame, [...left, ...kept]) : kept;
+  return vector.filter(hasSamples);
 }
 
 // Users search for these errors, and Prometheus' test scripts compare them, so they begin with its texts.

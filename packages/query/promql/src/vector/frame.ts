@@ -52,6 +52,11 @@ export class Frame {
     }
   }
 
+  /** Whether the current series has a histogram, or a float that passes a test. */
+  mayPass(passes: (value: number) => boolean): boolean {
+    return this.#histograms !== undefined || this.#builder.some(passes);
+  }
+
   /** Ends the current series. It may have no sample. */
   take(labels: Labels, spare?: Float64Array): Series {
     const samples = this.#builder.take(spare);

@@ -8,7 +8,7 @@ export { setOperation, vectorWithScalar, vectorWithVector } from './binary.ts';
 export { Budget } from './budget.ts';
 export { computeLabels, workOfReplacement } from './compute-labels.ts';
 export { Frame } from './frame.ts';
-export { compareLabels, groupLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
+export { compareLabels, type Labels, labelsFrom, labelsKey, labelValue, withLabel } from './labels.ts';
 export { mergeEqual } from './relabel.ts';
 
 export { hasSamples, sizeOf, type Vector } from './series.ts';

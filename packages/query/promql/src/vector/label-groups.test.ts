@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { keptBy, LabelGroups } from './label-groups.ts';
-import { groupLabels, type Labels, labelsKey } from './labels.ts';
+import { filterLabels, type Labels, labelsKey } from './labels.ts';
 
 /** Every combination of four labels, each absent or with one of three values that are names too. */
 const all: Labels[] = Array.from({ length: 256 }, (_, i) =>
@@ -18,7 +18,8 @@ it.each([
   { without: true, names: ['b', 'x'] },
 ])('numbers the groups of %j in the order of their first series', (grouping) => {
   const groups = new LabelGroups(keptBy(grouping));
-  const keys = all.map((labels) => labelsKey(groupLabels(grouping)(labels)));
+  const names = grouping.without ? [...grouping.names, '__name__'] : grouping.names;
+  const keys = all.map((labels) => labelsKey(filterLabels(labels, { ...grouping, names })));
   const distinct = [...new Set(keys)];
   expect(all.map((labels) => groups.numberOf(labels))).toEqual(keys.map((key) => distinct.indexOf(key)));
   expect(distinct.map((_, group) => labelsKey(groups.labelsOf(group)))).toEqual(distinct);

@@ -64,12 +64,6 @@ export function withoutName(labels: Labels): Labels {
   return others === 0 ? labels : labels.slice(others);
 }
 
-/** Returns a function that gives the labels of a series' group. */
-export function groupLabels({ without, names }: Grouping): (labels: Labels) => Labels {
-  const filter = { without, names: without ? [...names, '__name__'] : names };
-  return (labels) => filterLabels(labels, filter);
-}
-
 /** A text that is equal for equal labels. */
 export const labelsKey = (labels: Labels): string => JSON.stringify(labels);
 

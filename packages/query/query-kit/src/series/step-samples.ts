@@ -37,6 +37,12 @@ export class SamplesBuilder {
     return { steps: this.#steps, values: this.#values };
   }
 
+  /** Whether a sample of the series passes a test. */
+  some(passes: (value: number) => boolean): boolean {
+    for (let i = 0; i < this.length; i++) if (passes(this.#values[i]!)) return true;
+    return false;
+  }
+
   /** Ends the series, without copying it. The result is valid until the next `add`. */
   borrow(): StepSamples {
     const { length } = this;
