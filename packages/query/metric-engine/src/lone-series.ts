@@ -3,6 +3,7 @@ import type { CopyStream, Times } from './select/head-request.ts';
 import type { HeadShare } from './select/lone-streams.ts';
 import type { MetricStore } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
+import { releaseNumbers, takeNumbers } from './select/spare-numbers.ts';
 import { StreamSamples } from './select/stream-samples.ts';
 import { assembleLabels, StreamDescription } from './select/stream-source.ts';
 import { type OutputOptions, StreamOutputs, seriesPerYield } from './stream-outputs.ts';
@@ -19,6 +20,8 @@ export class LoneSeries {
   readonly #options: LoneOptions;
   readonly #description = new StreamDescription();
   #numbers = new Float64Array(0);
+  /** How much of the array a batch may use. */
+  #length = 0;
   #copy: CopyStream | undefined;
   #selected: SelectedMetric | undefined;
   #next = 0;
@@ -47,13 +50,18 @@ export class LoneSeries {
       if (stream.capacity === 0) continue;
       outputs ??= this.#begin(stream.size, end - this.#next);
       start += stream.size;
-      if (start > this.#numbers.length) break;
+      if (start > this.#length) break;
       this.#copy!(id, stream);
       if (stream.length === 0) continue;
       source.describe(id, stream.selected.metric, this.#description);
       outputs.add(stream, this.#labelsOf, batch);
     }
     return batch;
+  }
+
+  /** Gives its memory to the next selector. Nothing may refer to the last batch any more. */
+  release(): void {
+    releaseNumbers(this.#numbers);
   }
 
   readonly #labelsOf = (output: number): Labels => {
@@ -65,10 +73,11 @@ export class LoneSeries {
   #begin(size: number, streams: number): StreamOutputs {
     const { samplesMax, usesStartTimes } = this.#options.store;
     const length = Math.max(size, Math.min(size * streams, batchSizeMax, Math.floor(samplesMax / 4)));
+    this.#length = Math.max(this.#length, length);
     if (length > this.#numbers.length) {
       const { head } = this.#share;
       const hasStarts = usesStartTimes || head.usedMetrics.some((metric) => !head.metrics[metric]!.isVerbatim);
-      this.#numbers = new Float64Array(length);
+      this.#numbers = takeNumbers(length);
       this.#copy = head.copier({ numbers: this.#numbers, times: this.#times, hasStarts });
     }
     return new StreamOutputs(this.#numbers, this.#options);

@@ -166,12 +166,15 @@ async function* selectFiles(store: MetricStore, selection: Selection): AsyncGene
     }
     shares.shift();
     const { times, lone, batched } = plan;
-    for (const streams of lone)
-      for (const reader = new LoneSeries(streams, times, { store, warn: selection.warn }); !reader.isDone; ) {
+    for (const streams of lone) {
+      const reader = new LoneSeries(streams, times, { store, warn: selection.warn });
+      while (!reader.isDone) {
         const series = reader.nextBatch();
         if (series.length > 0) yield series;
         await store.slice.pause();
       }
+      reader.release();
+    }
     if (batched) yield* readBatches(store, selection, batched);
   }
 }

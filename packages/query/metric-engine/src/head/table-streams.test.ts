@@ -2,7 +2,7 @@ import { expect, it, jest } from '@jest/globals';
 import { rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender, remoteWritePayload } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
-import { instantQuery, parseQuery } from '@signaldb/promql';
+import { instantQuery, parseQuery, parseSelector } from '@signaldb/promql';
 import { policyOf } from '@signaldb/query-kit/policy';
 import { type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { seriesSourceOf } from '../series-source.ts';
@@ -211,4 +211,18 @@ it('keeps the matches of accounts apart, and notices series that become equal wi
   expect(await ask(storeFor(), 'count(m)', t0)).toEqual({ '{}': [2] });
   for (const a of ['1', '2']) expect(await ask(storeFor([`{a="${a}"}`]), 'm', t0)).toEqual({ [`m{a=${a}}`]: [1] });
   await expect(ask(storeFor(), 'count_over_time({a="2"}[1m])', t0)).rejects.toThrow('same label');
+});
+
+it('gives the memory of a selector to the next one, but not while its batch is in use', async () => {
+  const head = new TestHead();
+  const sent = [series({ a: '1' }, [[0, 1]]), series({ a: '2' }, [[0, 2]])];
+  for (const { table, batch } of rowsOf(sent)) await head.add(table, [batch]);
+  const source = seriesSourceOf(storeOf([], { head: head.askInPlace }));
+  const rest = { startMs: t0, endMs: t0, seriesMax: 10, signal: undefined, warn() {} };
+  const select = (a: string) => source.select({ ...rest, matchers: parseSelector(`m{a="${a}"}`) });
+  const valuesOf = async (a: string) => (await Array.fromAsync(select(a)))[0]![0]!.values;
+  const { buffer } = await valuesOf('1');
+  const [{ values: held }] = (await select('1')[Symbol.asyncIterator]().next()).value;
+  expect(held.buffer === buffer).toBe(true);
+  expect([...(await valuesOf('2')), ...held]).toEqual([2, 1]);
 });

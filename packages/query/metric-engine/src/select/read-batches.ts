@@ -5,6 +5,7 @@ import { PageCopier } from './copy-pages.ts';
 import { RunCopier } from './copy-samples.ts';
 import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
 import { aheadMax, type MetricStore, smallAheadMax, type Times } from './point-groups.ts';
+import { releaseNumbers, takeNumbers } from './spare-numbers.ts';
 import type { StreamSamples } from './stream-samples.ts';
 import type { Thinning } from './thinning.ts';
 
@@ -15,13 +16,8 @@ const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>
 /** Beyond `aheadMax` reads, further ones are fetched ahead while all have fewer rows than this. */
 const rowsAheadMax = 1 << 20;
 
-interface Memory {
-  readonly numbers: Float64Array;
-  readonly copiers: PageCopier[];
-}
-
-/** What the last selector has used, until the next full garbage collection. New memory costs a page fault for every 4 KB. */
-let spare: WeakRef<Memory> | undefined;
+/** Those of the last selector, until the next full garbage collection. */
+let spareCopiers: WeakRef<PageCopier[]> | undefined;
 
 export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'> {
   readonly batches: readonly Batch[];
@@ -34,7 +30,7 @@ export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'
 /** Reads batches in their order. It fetches ahead across them, so that requests to the object store overlap. */
 export class BatchReader {
   /** The array that all batches use. */
-  readonly numbers: Float64Array;
+  readonly numbers: Float64Array<ArrayBuffer>;
   readonly #options: BatchReaderOptions;
   /** The reads of all batches. Those before `#visited` are copied, and those before `#requested` have been fetched. */
   readonly #visits: readonly PlannedRead[];
@@ -49,15 +45,15 @@ export class BatchReader {
     this.#options = options;
     this.#visits = options.batches.flatMap(({ reads }) => reads.map(({ read }) => read));
     const size = options.batches.reduce((most, batch) => Math.max(most, batch.size), 0);
-    const memory = spare?.deref();
-    spare = undefined;
-    this.numbers = memory && memory.numbers.length >= size ? memory.numbers : new Float64Array(size);
-    this.#free = memory?.copiers ?? [];
+    this.numbers = takeNumbers(size);
+    this.#free = spareCopiers?.deref() ?? [];
+    spareCopiers = undefined;
   }
 
   /** Gives its memory to the next selector. Nothing may refer to `numbers` any more. */
   release(): void {
-    spare = new WeakRef({ numbers: this.numbers, copiers: this.#free });
+    releaseNumbers(this.numbers);
+    spareCopiers = new WeakRef(this.#free);
   }
 
   /** @param streamOf the samples of a stream of the batch, by its number in the plan */
