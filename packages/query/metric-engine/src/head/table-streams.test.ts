@@ -220,7 +220,11 @@ it('gives the memory of a selector to the next one, but not while its batch is i
   const source = seriesSourceOf(storeOf([], { head: head.askInPlace }));
   const rest = { startMs: t0, endMs: t0, seriesMax: 10, signal: undefined, warn() {} };
   const select = (a: string) => source.select({ ...rest, matchers: parseSelector(`m{a="${a}"}`) });
-  const valuesOf = async (a: string) => (await Array.fromAsync(select(a)))[0]![0]!.values;
+  async function valuesOf(a: string): Promise<Float64Array> {
+    const all: Float64Array[] = [];
+    for await (const batch of select(a)) all.push(batch[0]!.values);
+    return all[0]!;
+  }
   const { buffer } = await valuesOf('1');
   const [{ values: held }] = (await select('1')[Symbol.asyncIterator]().next()).value;
   expect(held.buffer === buffer).toBe(true);

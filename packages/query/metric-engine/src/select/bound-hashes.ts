@@ -15,6 +15,10 @@ function differenceOf(name: string, value: string): Int32Array | undefined {
   return hashLabels({ [name]: plainBound(value) }).map((half, i) => half - own[i]!);
 }
 
+/** A function of its own, because a closure makes every call of its function allocate. */
+const knownDifferenceOf = (name: string, value: string): Int32Array | undefined =>
+  differences.memo(name + value, () => differenceOf(name, value));
+
 /** Gives a described stream of floats the hash of its plain spelling. Returns whether it is spelled otherwise. */
 export function hashPlainBound(source: StreamSource, stream: number, { hashes }: StreamDescription): boolean {
   const label = source.boundOf(stream);
@@ -24,7 +28,7 @@ export function hashPlainBound(source: StreamSource, stream: number, { hashes }:
   const value = values[label]!;
   // Most bounds are plain, and need no key.
   if (!value.endsWith('.0') && !value.includes('e')) return false;
-  const difference = differences.memo(name + value, () => differenceOf(name, value));
+  const difference = knownDifferenceOf(name, value);
   if (!difference) return false;
   hashes[0]! += difference[0]!;
   hashes[1]! += difference[1]!;
