@@ -1,5 +1,6 @@
-// `npm run bench rules -- --rules DIR [--prometheus PATH --series 50000]`: evaluates kube-prometheus' rules (DIR is its
-// directory `manifests`) while samples arrive. SignalDB and Prometheus run side by side, and get the same requests.
+// `npm run bench rules -- [--prometheus PATH --series 50000 --rules DIR]`: evaluates the chart's rules while samples
+// arrive, or kube-prometheus' (DIR is its directory `manifests`). SignalDB and Prometheus run side by side, and get the
+// same samples.
 // The CPU time of the rules is that of an interval with them, less that of an interval without them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -36,9 +37,11 @@ export async function main(args: string[]): Promise<void> {
       rounds: { type: 'string', default: '3' },
     },
   });
-  if (!values.rules) throw new Error("--rules needs the path of kube-prometheus' directory manifests");
   const [intervalMs, past, rounds] = [1000 * Number(values.interval), Number(values.past), Number(values.rounds)];
-  const groups = groupsIn(resolve(process.env.INIT_CWD ?? '.', values.rules), `${values.interval}s`);
+  // All groups get one interval, so that the measured time has the same evaluations in each database.
+  const groups = (values.rules ? rulesIn(resolve(process.env.INIT_CWD ?? '.', values.rules)) : chartRules())
+    .flatMap((text) => readRules(text))
+    .map(({ definition }) => ({ ...definition.written, interval: `${values.interval}s` }));
   const queries = groups.flatMap(({ rules }) => rules.map(({ expr }) => expr));
   const series = clusterSeries(Number(values.series), queries);
   const program = values.prometheus && programAt(values.prometheus);
@@ -110,14 +113,18 @@ export async function main(args: string[]): Promise<void> {
     process.exitCode = 1;
 }
 
-/** All groups get one interval, so that the measured time has the same evaluations in each database. */
-function groupsIn(dir: string, interval: string) {
+const chartRules = (): string[] =>
+  ['cluster', 'component', 'recording', 'resource'].map((name) =>
+    readFileSync(join(import.meta.dirname, '../helm/signaldb/files', `${name}-rules.yaml`), 'utf8'),
+  );
+
+function rulesIn(dir: string): string[] {
   const texts = readdirSync(dir)
     .filter((name) => /\.ya?ml$/.test(name))
     .map((name) => readFileSync(join(dir, name), 'utf8'))
     .filter((text) => /^kind: PrometheusRule$/m.test(text));
   if (texts.length === 0) throw new Error(`${dir} has no file with a PrometheusRule`);
-  return texts.flatMap((text) => readRules(text)).map(({ definition }) => ({ ...definition.written, interval }));
+  return texts;
 }
 
 /** Divides the series among requests. Each request has its own offset in the interval, as scrapes have. */
@@ -131,14 +138,15 @@ function senderOf(
   const timeOf = (step: number, part: number) => startMs + Math.round((step + part / parts) * intervalMs);
   async function send(part: number, firstStep: number, length: number): Promise<void> {
     const timesMs = Array.from({ length }, (_, i) => timeOf(firstStep + i, part));
-    const sent = series.slice(part * samplesPerRequest, (part + 1) * samplesPerRequest).map(({ labels, valueAt }) => ({
-      labels,
-      samples: timesMs.map((timeMs) => [timeMs, valueAt(ageSeconds + (timeMs - startMs) / 1000)] as const),
-    }));
-    const body = encodeRemoteWrite(sent, 1);
-    await Promise.all(
-      evaluators.map(({ remoteWriteUrl }) => postUntilAccepted(remoteWriteUrl, remoteWriteHeaders[1], body)),
-    );
+    const own = series.slice(part * samplesPerRequest, (part + 1) * samplesPerRequest);
+    const sendTo = ({ remoteWriteUrl, clockBackMs }: Evaluator) => {
+      const sent = own.map(({ labels, valueAt }) => ({
+        labels,
+        samples: timesMs.map((ms) => [ms - clockBackMs, valueAt(ageSeconds + (ms - startMs) / 1000)] as const),
+      }));
+      return postUntilAccepted(remoteWriteUrl, remoteWriteHeaders[1], encodeRemoteWrite(sent, 1));
+    };
+    await Promise.all(evaluators.map(sendTo));
   }
   return {
     async sendPast(steps: number): Promise<void> {

@@ -19,10 +19,17 @@ export interface Timeline {
   readonly endMs: number;
 }
 
-/** The timeline of a run that begins now. Its hour ends at an odd hour of UTC, where no day and no block of Prometheus ends. */
+/**
+ * How far to set a clock back, so that a time of the machine becomes `afterHourMs` after an odd hour of UTC. No day and
+ * no block of Prometheus ends at such an hour. `afterHourMs` may be negative.
+ */
+export const clockBackFor = (machineMs: number, afterHourMs: number): number =>
+  (machineMs - afterHourMs - hourMs) % (2 * hourMs);
+
+/** The timeline of a run that begins now. */
 export function timelineOf({ rounds, isRealTime, leadMs }: TimelineOptions, nowMs: number): Timeline {
   const afterHourMs = leadMs === undefined ? Math.min(10 * minuteMs, Math.floor(rounds / 2) * intervalMs) : -leadMs;
   const untilEndMs = isRealTime ? startMs + rounds * intervalMs : 0;
-  const clockBackMs = (nowMs + untilEndMs - afterHourMs - hourMs) % (2 * hourMs);
+  const clockBackMs = clockBackFor(nowMs + untilEndMs, afterHourMs);
   return { clockBackMs, endMs: nowMs - clockBackMs + untilEndMs };
 }

@@ -2,10 +2,14 @@
 import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { clockBackFor } from '../fleet/timeline.ts';
+import { clockBackFlag } from '../kit/clock.ts';
 import { startSystem } from '../kit/system.ts';
 import { type Database, startPeer } from '../metrics/databases.ts';
 
 export interface Evaluator extends Pick<Database, 'name' | 'pid' | 'remoteWriteUrl' | 'apiUrl' | 'stop'> {
+  /** How far its clock is behind the machine's. */
+  readonly clockBackMs: number;
   /** Replaces its rules. */
   load(groups: readonly object[]): Promise<void>;
   /** What it has counted about the rules that it has. */
@@ -34,10 +38,13 @@ async function writeRules(file: string, groups: readonly object[]): Promise<void
 
 export async function startSignaldbEvaluator(): Promise<Evaluator> {
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-bench-rules-'));
-  const system = await startSystem({ env: { SIGNALDB_RULES_FILES: dir } });
+  // The run begins 25 minutes into an hour, so no hour ends during it, whatever the time of day is.
+  const clockBackMs = clockBackFor(Date.now(), 25 * 60_000);
+  const system = await startSystem({ env: { SIGNALDB_RULES_FILES: dir }, nodeFlags: [clockBackFlag(clockBackMs)] });
   return {
     name: 'SignalDB',
     pid: system.pid,
+    clockBackMs,
     remoteWriteUrl: `${system.otlpHttpUrl}/api/v1/write`,
     apiUrl: `${system.tempoUrl}/prometheus`,
     load: (groups) => writeRules(join(dir, 'rules.json'), groups),
@@ -51,6 +58,7 @@ export async function startPrometheusEvaluator(program: string): Promise<Evaluat
   const database = await startPeer('prometheus', program, dir);
   return {
     ...database,
+    clockBackMs: 0,
     async load(groups) {
       await writeRules(join(dir, 'rules.json'), groups);
       await writeFile(join(dir, 'config.yaml'), JSON.stringify({ rule_files: ['rules.json'] }));

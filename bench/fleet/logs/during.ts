@@ -12,6 +12,8 @@ interface Load {
   readonly start: number;
   readonly seconds: number;
   readonly isRealTime: boolean;
+  /** How far the clock of the lines is behind the machine's. */
+  readonly clockBackMs: number;
 }
 
 interface Rounds {

@@ -5,12 +5,14 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { clockBackFlag } from '../../kit/clock.ts';
 import { pause, startSystem } from '../../kit/system.ts';
 import { askEach, type LogServer, type Range, type Timing } from '../../logs/ask.ts';
 import { startVictoriaLogs } from '../../logs/databases.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { programAt, userPath } from '../../program.ts';
 import { figure, hardware, printTable, summaryRows } from '../../report.ts';
+import { clockBackFor } from '../timeline.ts';
 import { sendAndQuery } from './during.ts';
 import { linesPerSecond } from './lines.ts';
 import { queriesOf } from './queries.ts';
@@ -81,14 +83,18 @@ export async function measureLogs(args: string[]): Promise<void> {
   if (stored ? program && !stored.hasPeer : (await readdir(dir)).length > 0)
     throw flagError(`${dir} lacks the lines of a store; delete it, or choose another --dir`);
 
-  const system = await startSystem({ dir: join(dir, 'signaldb'), nodeFlags: flags['node-flag'] ?? [] });
+  // The first line is five minutes into an hour. The clock of stored lines must not go back.
+  const startMs = Date.now() + (flags.fast ? -60_000 * flags.minutes : 30_000);
+  const clockBackMs = stored ? 0 : clockBackFor(startMs, -55 * 60_000);
+  const nodeFlags = [clockBackFlag(clockBackMs), ...(flags['node-flag'] ?? [])];
+  const system = await startSystem({ dir: join(dir, 'signaldb'), nodeFlags });
   cleanUp.defer(() => system.end());
   const { pid, tempoUrl: apiUrl, otlpHttpUrl } = system;
   const servers: Server[] = [{ name: 'SignalDB', pid, apiUrl, otlpUrl: `${otlpHttpUrl}/v1/logs` }];
   if (program)
     servers.push(cleanUp.adopt(await startVictoriaLogs(program, join(dir, 'victoria-logs')), (peer) => peer.end()));
   const when = stored ? 'after a restart' : 'after ingest';
-  stored ??= await ingest(servers, flags);
+  stored ??= await ingest(servers, flags, (startMs - clockBackMs) / 1000, clockBackMs);
   await writeFile(description, JSON.stringify(stored));
   for (const server of servers) await untilIdle(server);
 
@@ -100,22 +106,21 @@ export async function measureLogs(args: string[]): Promise<void> {
   if (stored.during) printTable(stored.during);
   const queries = await query(servers, range, flags, when);
   if (queries) printTable(queries);
-  if (new RegExp(flags.only).test('tail')) printTable(await measureTail(servers));
+  if (new RegExp(flags.only).test('tail')) printTable(await measureTail(servers, clockBackMs));
 }
 
 const namesOf = (only: string): string[] => Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
 
-async function ingest(servers: readonly Server[], flags: Flags): Promise<Stored> {
+async function ingest(servers: readonly Server[], flags: Flags, start: number, clockBackMs: number): Promise<Stored> {
   const { minutes, fast, settle, only, rounds, during, cpu } = flags;
   const seconds = 60 * minutes;
-  const start = 60 * Math.floor(Date.now() / 60_000) + (fast ? -seconds : 60);
   const cpuSince = (before?: number[]) => servers.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   const idle = cpuSince();
   console.error('writing …');
   const urls = servers.map(({ otlpUrl }) => otlpUrl);
   const { requests, table } = await sendAndQuery(
     servers,
-    { urls, start, seconds, isRealTime: !fast },
+    { urls, start, seconds, isRealTime: !fast, clockBackMs },
     { names: namesOf(only), first: rounds + 1, count: fast ? 0 : during, unit: cpu ? 'cpuMs' : 'ms' },
   );
   const writing = cpuSince(idle);

@@ -19,13 +19,14 @@ export function* scheduled(seconds: Iterable<Line[]>): Generator<LineRequest & {
 
 /**
  * Sends each request to all URLs, compressed as the Collector does. Returns the number of requests.
- * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
+ * @param pace with `isRealTime`, the requests of a second are spread over the next one, by a clock that is set back by
+ * `clockBackMs`. Otherwise none waits
  * @param onProgress gets a Unix time in milliseconds, before which all lines are acknowledged
  */
 export async function sendLines(
   urls: readonly string[],
   seconds: Iterable<Line[]>,
-  isRealTime: boolean,
+  pace: { readonly isRealTime: boolean; readonly clockBackMs: number },
   onProgress?: (ms: number) => void,
 ) {
   // Each node's Collector has its own connections.
@@ -41,7 +42,7 @@ export async function sendLines(
       const agent = agents.get(node) ?? new Agent({ keepAlive: true });
       agents.set(node, agent);
       const bytes = gzipSync(body, { level: 1 });
-      if (isRealTime) await pause(Math.max(0, dueMs - Date.now()));
+      if (pace.isRealTime) await pause(Math.max(0, dueMs + pace.clockBackMs - Date.now()));
       await Promise.all(urls.map((url) => postUntilAccepted(url, gzipHeaders, bytes, { agent })));
       requests++;
     }

@@ -3,6 +3,6 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { linesBySecond } from './lines.ts';
 import { sendLines } from './send.ts';
 
-const { urls, start, seconds, isRealTime, progress } = workerData;
+const { urls, start, seconds, progress, ...pace } = workerData;
 const onProgress = (ms: number) => Atomics.store(progress, 0, Math.floor(ms / 1000) - start);
-parentPort!.postMessage(await sendLines(urls, linesBySecond(start, seconds), isRealTime, onProgress));
+parentPort!.postMessage(await sendLines(urls, linesBySecond(start, seconds), pace, onProgress));

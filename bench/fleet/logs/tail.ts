@@ -35,48 +35,57 @@ async function tailVictoriaLogs(apiUrl: string, onLine: OnLine, signal: AbortSig
   }
 }
 
-/** Sends for some seconds, and waits for the last lines. Returns each server's CPU time for a second of lines. */
-async function send(servers: readonly (LogServer & { otlpUrl: string })[], start: number): Promise<number[]> {
-  const before = servers.map(({ pid }) => runTimeMsOf(pid));
-  const urls = servers.map(({ otlpUrl }) => otlpUrl);
-  await sendLines(urls, linesBySecond(start, seconds), true);
+type Server = LogServer & { readonly otlpUrl: string };
+
+/** Sends for some seconds, and waits for the last lines. Returns the server's CPU time for a second of lines. */
+async function send({ pid, otlpUrl }: Server, start: number, clockBackMs: number): Promise<number> {
+  const before = runTimeMsOf(pid);
+  await sendLines([otlpUrl], linesBySecond(start, seconds), { isRealTime: true, clockBackMs });
   await pause(lastLinesMs);
-  return servers.map(({ pid }, i) => (runTimeMsOf(pid) - before[i]!) / seconds);
+  return (runTimeMsOf(pid) - before) / seconds;
 }
 
-/** Returns the rows of a table. A tail that misses or repeats a line makes the benchmark fail. */
-export async function measureTail(servers: readonly (LogServer & { otlpUrl: string })[]): Promise<string[][]> {
-  const nextSecond = () => Math.ceil(Date.now() / 1000);
+/** A tail that misses or repeats a line makes the benchmark fail. */
+async function measureOne(server: Server, isSignaldb: boolean, clockBackMs: number) {
+  const now = () => Date.now() - clockBackMs;
+  const nextSecond = () => Math.ceil(now() / 1000);
   // The first lines make a process compile its code.
-  await send(servers, nextSecond());
-  const without = await send(servers, nextSecond());
+  await send(server, nextSecond(), clockBackMs);
+  const without = await send(server, nextSecond(), clockBackMs);
   const start = nextSecond();
   const end = new AbortController();
-  const tails = servers.map(({ apiUrl }, i) => {
-    const [times, delaysMs]: [string[], number[]] = [[], []];
-    const onLine: OnLine = (timeNs) => {
-      // A tail of VictoriaLogs begins some seconds in the past.
-      if (Number(timeNs) / 1e9 < start) return;
-      times.push(timeNs);
-      delaysMs.push(Date.now() - Number(timeNs) / 1e6);
-    };
-    const done =
-      i === 0 ? tailSignaldb(apiUrl, start, onLine, end.signal) : tailVictoriaLogs(apiUrl, onLine, end.signal);
-    return { times, delaysMs, done };
-  });
-  const withTail = await send(servers, start).finally(() => end.abort());
-  await Promise.all(tails.map(({ done }) => done));
+  const [times, delaysMs]: [string[], number[]] = [[], []];
+  const onLine: OnLine = (timeNs) => {
+    // A tail of VictoriaLogs begins some seconds in the past.
+    if (Number(timeNs) / 1e9 < start) return;
+    times.push(timeNs);
+    delaysMs.push(now() - Number(timeNs) / 1e6);
+  };
+  const { apiUrl, name } = server;
+  const done = isSignaldb
+    ? tailSignaldb(apiUrl, start, onLine, end.signal)
+    : tailVictoriaLogs(apiUrl, onLine, end.signal);
+  const withTail = await send(server, start, clockBackMs).finally(() => end.abort());
+  await done;
   const expected = [...linesBySecond(start, seconds)].flat().filter(({ container }) => container.namespace === tailed);
-  for (const [i, { times }] of tails.entries()) {
-    if (times.sort().join() === expected.map(({ timeNs }) => timeNs).join()) continue;
-    console.log(`the tail of ${servers[i]!.name} has other lines: ${times.length} for ${expected.length}`);
+  if (times.sort().join() !== expected.map(({ timeNs }) => timeNs).join()) {
+    console.log(`the tail of ${name} has other lines: ${times.length} for ${expected.length}`);
     process.exitCode = 1;
   }
-  const median = (values: number[]) => values.sort((a, b) => a - b)[values.length >> 1] ?? NaN;
+  return { delayMs: delaysMs.sort((a, b) => a - b)[delaysMs.length >> 1] ?? NaN, without, withTail };
+}
+
+/**
+ * Returns the rows of a table. The servers take turns, because a tail needs lines with the time of its server's clock.
+ * @param clockBackMs how far the clock of SignalDB, which is the first server, is behind the machine's
+ */
+export async function measureTail(servers: readonly Server[], clockBackMs: number): Promise<string[][]> {
+  const tails = [];
+  for (const [i, server] of servers.entries()) tails.push(await measureOne(server, i === 0, i === 0 ? clockBackMs : 0));
   return [
     ["a namespace's live tail", ...servers.map(({ name }) => name)],
-    ['median age of a line at the client, ms', ...tails.map(({ delaysMs }) => figure(median(delaysMs)))],
-    ['CPU ms a second: ingest', ...without.map(figure)],
-    ['CPU ms a second: ingest and tail', ...withTail.map(figure)],
+    ['median age of a line at the client, ms', ...tails.map(({ delayMs }) => figure(delayMs))],
+    ['CPU ms a second: ingest', ...tails.map(({ without }) => figure(without))],
+    ['CPU ms a second: ingest and tail', ...tails.map(({ withTail }) => figure(withTail))],
   ];
 }
