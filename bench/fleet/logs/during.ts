@@ -13,6 +13,8 @@ interface Load {
   readonly seconds: number;
   readonly nodes: number;
   readonly isRealTime: boolean;
+  /** How far the clock of the lines is behind the machine's. */
+  readonly clockBackMs: number;
 }
 
 interface Rounds {
