@@ -46,7 +46,7 @@ import { OverflowKinds } from './sql/schemas/overflow-kinds.ts';
 import { SqlService } from './sql/sql-service.ts';
 import { type OtherQuerier, startSql } from './sql/start-sql.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
-import { createTableReader, type LocalTables } from './tables/create-table-reader.ts';
+import { createTableReader } from './tables/create-table-reader.ts';
 import { divideRange } from './tables/divide-times.ts';
 import { isGoneOf } from './tables/listed-files.ts';
 import { createThreads } from './threads/create-threads.ts';
@@ -66,8 +66,6 @@ export interface EngineDeps {
   readonly store: ObjectStore;
   /** Only in the single process. */
   readonly localHead?: LocalHead | undefined;
-  /** Only in the single process. */
-  readonly localTables?: LocalTables | undefined;
 }
 
 /** A querier without its listener and its registration in the cluster. */
@@ -92,7 +90,7 @@ export interface Engine {
  * that SQL reads, and `spill` its intermediate results.
  */
 export function createEngine(
-  { config: settings, memory, dataDir, logger, metrics, catalog, store: warehouse, localHead, localTables }: EngineDeps,
+  { config: settings, memory, dataDir, logger, metrics, catalog, store: warehouse, localHead }: EngineDeps,
   peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies' | 'watchedState'>>,
 ): Engine {
   const config = withMemory(settings, memory);
@@ -165,7 +163,6 @@ export function createEngine(
     access,
     peers,
     manifests,
-    localTables,
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone: forgetFiles,

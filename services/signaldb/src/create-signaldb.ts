@@ -98,7 +98,6 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
         dataDir: folder.path('querier'),
         // The writer exists by the time that it lists a generation.
         localHead: (tenant, generations) => writer.headTables(tenant, generations),
-        localTables: (tenant) => controlPlane.tableLocations(tenant),
       }),
     );
     // There is only one acceptor, so no write can arrive in two WALs.

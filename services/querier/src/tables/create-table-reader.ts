@@ -1,7 +1,7 @@
 import type { ManifestReader } from '@signaldb/iceberg';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
-import { askLogs, type Tail, type TailRequest } from '../barrier/ask-logs.ts';
+import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
 import type { Peers } from '../barrier/peers.ts';
 import { RecentFailures } from '../barrier/recent-failures.ts';
 import { RepeatedWrites } from '../barrier/repeated-writes.ts';
@@ -10,9 +10,6 @@ import type { QuerierConfig } from '../config.ts';
 import { PlannedFiles } from './planned-files.ts';
 import { TableReader, type TableReaderOptions } from './table-reader.ts';
 
-/** Returns a tenant's tables of this moment, by name, from the control plane of the single process. */
-export type LocalTables = (tenant: string) => Promise<ReadonlyMap<string, unknown>>;
-
 /** What a table reader needs. */
 export interface TableReaderDeps
   extends Pick<TableReaderOptions, 'catalog' | 'store' | 'access' | 'onTable' | 'onFilesGone'> {
@@ -20,7 +17,6 @@ export interface TableReaderDeps
   /** The acceptors and writers. */
   readonly peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies' | 'watchedState'>>;
   readonly manifests: ManifestReader;
-  readonly localTables?: LocalTables | undefined;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
 }
@@ -38,7 +34,7 @@ const roundMsMax = 2000;
 
 /** Creates a table reader. Its queries share read barriers. */
 export function createTableReader(deps: TableReaderDeps): TableReader {
-  const { store, peers, onBarrier, localTables } = deps;
+  const { store, peers, onBarrier } = deps;
   const { barrierTimeoutMs, hotFilesTimeoutMs, logMoveWaitMsMax } = deps.config;
   const setAside = new SetAsideFiles(store);
   const findSetAside = async (tenant: string) => {
@@ -63,15 +59,11 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     repeats: new RepeatedWrites(),
     findSetAside,
   };
-  const ask = async (request: TailRequest): Promise<Tail> => {
+  const ask = async (request: TailRequest) => {
     const began = performance.now();
     const tail = await askLogs(options, request);
     onBarrier?.((performance.now() - began) / 1000, tail.gaps.length);
-    // Most tenants lack some of the tables of metrics, and the catalog would report each with an exception.
-    const existing = await localTables?.(request.tenant).catch(() => undefined);
-    if (!existing) return tail;
-    const absent = request.tables.filter((name) => !existing.has(name));
-    return { ...tail, versions: absent.map((name) => ({ name, location: null })) };
+    return tail;
   };
   return new TableReader({
     ...deps,

@@ -52,34 +52,6 @@ it('takes a file as unused only from the end of its query on, however long that 
   }
 });
 
-it('loads only the tables that exist after the barrier, if the control plane is in its process', async () => {
-  const world = await TestWorld.open();
-  try {
-    const origins = { store: world.store, clients: world.cluster };
-    const localFiles = new LocalFiles({ dir: join(world.dir, 'cache'), origins, bytesMax: 1 });
-    const loadTable = jest.fn(world.catalog.loadTable);
-    const reader = createTableReader({
-      config: querierConfig.parse({}),
-      catalog: { loadTable },
-      store: world.store,
-      access: new FileAccess({ origins, localFiles, caches: createCaches({ part: () => 1 }) }),
-      peers: world.cluster,
-      manifests: createManifestReader({ store: world.store, cacheBytesMax: 0 }),
-      async localTables(tenant) {
-        await world.commit();
-        return new Map((await world.catalog.listTables(tenant)).map((name) => [name, '']));
-      },
-    });
-    await world.write('traces', tracesOf([{ trace: 'a', id: '1' }]));
-    const { tables } = await reader.open({ tenant: 'default', tables: ['logs', 'traces'], times: {} }, new Outcome());
-    expect(loadTable.mock.calls).toEqual([['default', 'traces']]);
-    expect(tables.get('logs')!.files).toEqual([]);
-    expect(tables.get('traces')!.files).toMatchObject([{ source: { kind: 'object' }, rows: 1 }]);
-  } finally {
-    await world.close();
-  }
-});
-
 it('lists rows again that have moved, also if the barrier has used up the time for waiting', async () => {
   let [nowMs, barriers] = [0, 0];
   const clock = jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
