@@ -51,7 +51,7 @@ export const rulesConfig = defineConfig({
     .optional()
     .meta({ secret: true })
     .describe(
-      'The URL of a service that pages when it isn’t called. It is called every 30 s while the alert Watchdog with the label heartbeat=signaldb fires',
+      'The URL of a service that notifies you when it isn’t called. It is called every 30 s while the alert Watchdog with the label heartbeat=signaldb fires',
     ),
   proxyUrl: httpUrl(/^https?:\/\/(?:[^/?#%\s]|%[0-7][\da-f])+\/?$/i, 'http://user:password@proxy:3128')
     .optional()

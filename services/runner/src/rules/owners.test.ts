@@ -28,7 +28,7 @@ it.each([
   };
   const options = { host, owner, config: {}, signal: new AbortController().signal } as unknown as StorageOptions;
   await new ClusterStorage(options).run(ticket, { expr: '' });
-  expect(sent).toEqual([{ ...ticket, ...added, origin: expect.anything() }]);
+  expect(sent).toEqual([{ ...ticket, ...added, origin: expect.anything(), waitedMs: expect.any(Number) }]);
 });
 
 it.each([

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { afterEach, expect, it } from '@jest/globals';
 import { addFlightService, connectFlight, type FlightMessage, type FlightService } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, Status } from '@signaldb/grpc';
-import { queryStream, stepQuery, ticketMessage } from '@signaldb/protocol';
+import { queryStream, ticketMessage } from '@signaldb/protocol';
 import { QueryStream } from './query-stream.ts';
 
 const closers: (() => Promise<unknown>)[] = [];
@@ -17,21 +17,16 @@ async function* answer(bytes: Uint8Array, signal: AbortSignal): AsyncGenerator<F
   yield { appMetadata: Buffer.from(q) };
 }
 
-/** @param opening how the querier reads the first message of an exchange */
-async function start(opening: { parse(bytes: Uint8Array): unknown }) {
+async function start() {
   const calls: string[] = [];
   const ended = Promise.withResolvers<void>();
   const service: Partial<FlightService> = {
-    doGet(ticket, { signal }) {
-      calls.push('get');
-      return answer(ticket, signal);
-    },
     async *doExchange(messages, { signal }) {
       calls.push('exchange');
       let isOpen = false;
       for await (const { appMetadata } of messages) {
         if (isOpen) yield* answer(appMetadata!, signal);
-        else if (opening.parse(appMetadata!)) yield { appMetadata: Uint8Array.of(1) };
+        else if (queryStream.parse(appMetadata!)) yield { appMetadata: Uint8Array.of(1) };
         isOpen = true;
       }
       ended.resolve();
@@ -61,22 +56,16 @@ async function start(opening: { parse(bytes: Uint8Array): unknown }) {
 }
 
 it('sends queries through one call, and ends it when no more follow', async () => {
-  const { ask, calls, ended } = await start(queryStream);
+  const { ask, calls, ended } = await start();
   expect([await ask('a'), await ask('b'), await ask('c')]).toEqual(['a', 'b', 'c']);
   expect(calls).toEqual(['exchange']);
   await ended;
 });
 
 it('continues after a query that fails, is late or is cancelled', async () => {
-  const { ask, calls } = await start(queryStream);
+  const { ask, calls } = await start();
   expect([await ask('invalid'), await ask('a')]).toEqual([Status.INVALID_ARGUMENT, 'a']);
   expect([await ask('slow', { timeoutMs: 5 }), await ask('b')]).toEqual([Status.DEADLINE_EXCEEDED, 'b']);
   expect([await ask('slow', { signal: AbortSignal.timeout(5) }), await ask('c')]).toEqual([Status.CANCELLED, 'c']);
-  expect(calls).not.toContain('get');
-});
-
-it('sends single tickets to a querier that takes only the steps of pipelines in an exchange', async () => {
-  const { ask, calls } = await start(stepQuery);
-  expect([await ask('a'), await ask('b')]).toEqual(['a', 'b']);
-  expect(calls).toEqual(['exchange', 'get', 'get']);
+  expect(calls).toHaveLength(4);
 });

@@ -11,11 +11,8 @@ interface Limits {
 
 /** A call ends after this time without a query, so it doesn't delay a querier's stop. */
 const idleMsMax = 500;
-/** A querier without streams is asked again after this time, because it may have been upgraded. */
-const unsupportedMs = 600_000;
-const unsupportedUntilMs = new WeakMap<object, number>();
 
-type Querier = Pick<FlightClient, 'doGet' | 'doExchange'>;
+type Querier = Pick<FlightClient, 'doExchange'>;
 
 class Call {
   readonly querier: Querier;
@@ -67,8 +64,6 @@ export class QueryStream {
   /** Like `DoGet`. A query that fails or is cancelled ends its call, and the next one starts another. */
   async *get(querier: Querier, ticket: Ticket, limits: Limits): AsyncGenerator<FlightMessage> {
     const bytes = ticketMessage.encode(ticket);
-    if (performance.now() < (unsupportedUntilMs.get(querier) ?? 0))
-      return yield* querier.doGet(this.#seal(bytes), limits);
     limits.signal.throwIfAborted();
     const call = this.#take(querier);
     const late = () => call.stop.abort(new GrpcError(Status.DEADLINE_EXCEEDED, `the limit is ${limits.timeoutMs} ms`));
@@ -84,18 +79,14 @@ export class QueryStream {
         isAnswered = !!message.appMetadata?.length;
         yield message;
       }
-      return;
     } catch (error) {
-      if (call.stop.signal.reason instanceof GrpcError) throw call.stop.signal.reason;
-      if (call.isConfirmed || (error as GrpcError).code !== Status.INVALID_ARGUMENT) throw error;
-      unsupportedUntilMs.set(querier, performance.now() + unsupportedMs);
+      throw call.stop.signal.reason instanceof GrpcError ? call.stop.signal.reason : error;
     } finally {
       clearTimeout(timer);
       if (!isAnswered) call.stop.abort();
       if (call.stop.signal.aborted) call.end();
       else this.#keep(call);
     }
-    yield* this.get(querier, ticket, limits);
   }
 
   #take(querier: Querier): Call {
