@@ -121,7 +121,6 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       limits: { samplesMax, seriesMax, stepsMax },
       streamsAggregations: context.config.streamsAggregations,
       dividesSteps: true,
-      ignoresAnnotations: isRepeated,
       signal: run.signal,
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),

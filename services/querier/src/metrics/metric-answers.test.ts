@@ -120,13 +120,6 @@ describe('the tickets of Prometheus’ API', () => {
     expect(values).toMatchObject([{ value: 1 }, { value: 2 }, { value: 7 }]);
   });
 
-  it('reads no operand that can’t change the result of a rule', async () => {
-    // The five series of the right operand exceed this querier's limit.
-    const ticket = instant('unknown and {__name__=~"http.+"}');
-    await expect(vectorOf(ticket, limited)).rejects.toThrow('promqlSeriesMax');
-    expect(await vectorOf({ ...ticket, isRepeated: true } as TestTicket, limited)).toEqual([]);
-  });
-
   it('shows only the configured resource attributes', async () => {
     expect(await vectorOf(instant('orders_total'), limited)).toEqual([['__name__ orders_total job shop', 120]]);
   });

@@ -38,7 +38,7 @@ export const metricTickets = {
     lookbackMs: limit.optional(),
     /** If there are more series, the response has only the first ones, and its outcome sets `isCut`. */
     limit: limit.optional(),
-    /** Whether this instant query is a rule's. It is worth keeping parsed, and its result may lack annotations. */
+    /** Whether this instant query is a rule's, and is worth keeping parsed. */
     isRepeated: z.boolean().optional(),
     /** Whether selectors that don't name `signaldb_team` leave out the series that teams' rules have recorded. */
     hidesTeams: z.boolean().optional(),

@@ -30,7 +30,7 @@ import { dropNames } from '../vector/relabel.ts';
 import { limitRatio } from '../vector/sampling.ts';
 import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import { evaluateInfo } from './info.ts';
-import { consumerOfLeft, isInfallible, keepsName, yieldsSingly } from './operands.ts';
+import { consumerOfLeft, keepsName, yieldsSingly } from './operands.ts';
 import { type EvaluateSteps, exceeds, foldedParts, joinedParts } from './parts.ts';
 import {
   type Consumer,
@@ -111,9 +111,6 @@ async function evaluateNode(scope: Scope, node: Expression, consumer?: Consumer)
 async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise<Vector | Scalar> {
   const { operator, bool, matching } = node;
   const left = await evaluate(scope, node.left, consumerOfLeft(node));
-  // An alert mostly begins with a condition that nothing meets.
-  const isEmpty = Array.isArray(left) && left.length === 0 && operator !== 'or';
-  if (isEmpty && scope.session.options.ignoresAnnotations && isInfallible(node.right)) return left;
   const right = await evaluate(scope, node.right);
   if (isSetOperator(operator)) return setOperation(frame, operator, matching, left as Vector, right as Vector);
   const operation = { operator, bool };

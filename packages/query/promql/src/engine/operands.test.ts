@@ -40,31 +40,3 @@ describe('a comparison with a number', () => {
     await expect(query).rejects.toThrow('same labelset');
   });
 });
-
-describe('an operator whose left operand is empty', () => {
-  it.each([
-    ['load < 0 and limit', 1],
-    ['load < 0 unless on (pod) limit == 1', 1],
-    ['(load < 0) / on (node) group_left max by (node) (rate(limit[1m]))', 1],
-    ['load < 0 and (limit > 5 or max_over_time(load[1m]) == 1)', 1],
-    ['load < 0 or limit', 2],
-    ['load > 980 and limit', 2],
-    ['load < 0 and limit / load', 3],
-  ])('has the same result without annotations, for which %s reads %d selectors', async (query, selectors) => {
-    const [source, whole] = [createSource(), createSource()];
-    const result = await instantQuery(query, 100_000, { source, ignoresAnnotations: true });
-    expect(result).toEqual({ ...(await instantQuery(query, 100_000, { source: whole })), infos: result.infos });
-    expect(source.selections).toHaveLength(selectors);
-    expect(whole.selections).toHaveLength(query.match(/load|limit/g)!.length);
-  });
-
-  it.each([
-    ['load < 0 and load / on (node) limit', 'many-to-many'],
-    ['load < 0 and rate({node="1"}[1m])', 'same labelset'],
-    ['load < 0 and sum({node="1"} > bool 1)', 'same labelset'],
-    ['load < 0 and sum(label_replace(load, "pod", "", "pod", ".*"))', 'same labelset'],
-  ])('still fails for the right operand of %s', async (query, message) => {
-    const options = { source: createSource(), ignoresAnnotations: true };
-    await expect(instantQuery(query, 100_000, options)).rejects.toThrow(message);
-  });
-});

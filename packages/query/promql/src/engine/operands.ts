@@ -1,7 +1,6 @@
 // What can be known of an operand before it is evaluated, to spare it work.
-import { type ComparisonOperator, comparisons, isComparison, isSetOperator } from '../operators.ts';
+import { type ComparisonOperator, comparisons, isComparison } from '../operators.ts';
 import type { Binary, Call, Expression, InstantSelector, NumberLiteral } from '../parse/ast.ts';
-import { canFold } from '../vector/fold.ts';
 import type { Consumer } from './select.ts';
 
 /** Whether a range function keeps the names of its series. */
@@ -26,19 +25,3 @@ export function consumerOfLeft(node: Binary): Consumer {
   const { value } = node.right as NumberLiteral;
   return { passes: (sample) => compare(sample, value) };
 }
-
-/** Whether only a limit or the source can make a vector expression fail. False where that isn't obvious. */
-export function isInfallible(node: Expression): boolean {
-  // A loop, because a long chain of operators would fill the stack.
-  const open = [node];
-  for (const one of open) {
-    if (one.kind === 'aggregate' && canFold(one.operator)) open.push(one.operand);
-    else if (one.kind === 'binary' && isFilter(one)) open.push(one.left);
-    else if (one.kind === 'binary' && isSetOperator(one.operator)) open.push(one.left, one.right);
-    else if (!yieldsSingly(one) || !(one.kind === 'call' ? one.args : [one]).every(isPlainSelector)) return false;
-  }
-  return true;
-}
-
-const isPlainSelector = (node: Expression): boolean =>
-  (node.kind === 'selector' || node.kind === 'range') && !node.modifier;

@@ -48,8 +48,6 @@ export interface QueryOptions {
   readonly dividesSteps?: boolean;
   /** Whether a range query has so many rows that its steps are divided from the start. Its windows must be short. */
   readonly isLarge?: boolean;
-  /** Whether the caller ignores annotations. An operand that can't change the result then isn't evaluated. */
-  readonly ignoresAnnotations?: boolean | undefined;
   /** How far a selector looks back for a sample. The default is 5 minutes. */
   readonly lookbackMs?: number;
   /** The step of a subquery that has none. The default is 1 minute. */
