@@ -78,10 +78,11 @@ function serves({ request, beganMs, endedMs }: Passage, { tables }: TailRequest,
 /** Older rows are usually committed. Their queries must not wait with others for a writer that they don't need. */
 const pastMs = 600_000;
 
-function keyOf({ tenant, batches = false, times: { max } }: TailRequest): string {
-  const isPast = max !== undefined && max < BigInt(Date.now() - pastMs) * nsPerMs;
-  return `${tenant} ${batches} ${isPast}`;
-}
+/** Whether the rows of a request are usually committed. */
+export const isPast = ({ times: { max } }: TailRequest): boolean =>
+  max !== undefined && max < BigInt(Date.now() - pastMs) * nsPerMs;
+
+const keyOf = (request: TailRequest): string => `${request.tenant} ${request.batches ?? false} ${isPast(request)}`;
 
 /** A request for the rows of two requests with the same key. */
 const joined = (a: TailRequest, b: TailRequest): TailRequest => ({

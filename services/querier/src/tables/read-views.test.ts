@@ -81,17 +81,30 @@ it('lists the rows again if those of the view are gone', async () => {
   expect(await ask('six')).toBe(expected);
 });
 
-it('serves a query from a barrier that began while it waited, unless its rows are gone', async () => {
+it('serves a query from a barrier that began while it waited, unless its rows are gone or of the past', async () => {
   const pass = stopClock();
+  const date = jest.spyOn(Date, 'now').mockReturnValue(t0);
   const after = (waitedMs: number) => ask(undefined, 'count(g)', 'default', waitedMs);
+  pass(3000);
   await write();
-  const before = (await after(0)) as number;
+  const before = (await after(1)) as number;
   await write();
-  pass(1000);
+  pass(4000);
+  date.mockReturnValue(t0 + 3_600_000);
+  expect(await after(1001)).toBe(before + 1);
+  date.mockReturnValue(t0);
   expect([await after(1001), await after(999)]).toEqual([before, before + 1]);
   await write();
   await world.commit();
   expect(await after(1001)).toBe(before + 2);
+});
+
+it('asks again for its own times if the barrier of its wait lacks rows', async () => {
+  jest.spyOn(Date, 'now').mockReturnValue(t0);
+  const expected = await ask(undefined);
+  const state = { ...world.cluster.state, revision: 0 };
+  jest.spyOn(world.cluster, 'currentState').mockResolvedValueOnce({ state, isCurrent: true });
+  expect(await ask(undefined, 'count(g)', 'default', 0.001)).toBe(expected);
 });
 
 it('reports its work only for the query of a rule', async () => {

@@ -4,7 +4,7 @@ import type { Catalog } from '@signaldb/iceberg';
 import { allTime } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Tail, TailRequest } from '../barrier/ask-logs.ts';
-import { listedMsMax, type SharedBarrier } from '../barrier/shared-barrier.ts';
+import { isPast, listedMsMax, type SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { SnapshotOptions } from './committed-files.ts';
 import { type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
 
@@ -58,16 +58,24 @@ export class ReadViews {
     this.#options = options;
   }
 
-  /** The tables in the request's view, or in one of its own. Undefined if that fails: the query then lists them itself. */
+  /** The tables in the request's view, or as of a moment in its wait. Undefined if that fails: the query then lists them itself. */
   async snapshots(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
+    if (request.view === undefined) return this.#afterWait(request);
     const key = keyOf(request);
     const known = this.#views.get(key);
     const view =
       known && performance.now() - known.beganMs <= listedMsMax ? known : new ReadView(this.#options, request);
-    if (request.view !== undefined) this.#views.set(key, view);
+    this.#views.set(key, view);
     const tables = await view.snapshots(request).catch(() => undefined);
     if (!tables?.every(isComplete)) this.end(request);
     return tables;
+  }
+
+  /** A barrier for all times needs every writer. So a query that may need fewer doesn't depend on it. */
+  async #afterWait(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
+    if (!request.waitedMs || isPast(request)) return undefined;
+    const tables = await new ReadView(this.#options, request).snapshots(request).catch(() => undefined);
+    return tables?.every(isComplete) ? tables : undefined;
   }
 
   /** The next query of the view sees a later moment. */

@@ -231,7 +231,7 @@ export class TableReader {
     const { tenant, view, waitedMs, areMarksStale, storeFailure } = request;
     if (storeFailure && !this.#options.store.health) throw unreadable(storeFailure); // A directory has no copies.
     const shared =
-      (view ?? waitedMs) === undefined || areMarksStale || storeFailure
+      (view === undefined && !waitedMs) || areMarksStale || storeFailure
         ? undefined
         : await this.#views.snapshots(request);
     const taken = shared ?? (await this.#snapshots(request));

@@ -51,20 +51,25 @@ it('runs a fast query at once beside many slow ones, of which only a few run', a
 });
 
 it.each([
-  [249, 16],
-  [250, 1],
-  [undefined, 1],
-])('of queries that have worked for %s ms, runs %i at once', async (workedMs, expected) => {
+  [249, false, 16],
+  [249, true, 1],
+  [250, false, 1],
+  [undefined, false, 1],
+])('of queries that have worked for %s ms, and failed since: %s, runs %i at once', async (workedMs, fails, most) => {
   const scheduler = new QueryScheduler(1, { now: () => 0, after: () => () => {} });
-  let [running, most] = [0, 0];
-  async function query(): Promise<void> {
-    most = Math.max(most, ++running);
-    await setImmediate();
-    running--;
+  async function mostAtOnce(error?: Error): Promise<number> {
+    let [running, seen] = [0, 0];
+    async function query(): Promise<void> {
+      seen = Math.max(seen, ++running);
+      await setImmediate();
+      running--;
+      if (error) throw error;
+    }
+    const run = (_: unknown, i: number) => scheduler.run(`${i}`, new AbortController().signal, query, () => workedMs);
+    await Promise.allSettled(Array.from({ length: 40 }, run));
+    return seen;
   }
-  const run = (_: unknown, i: number) => scheduler.run(`${i}`, new AbortController().signal, query, () => workedMs);
-  await Promise.all(Array.from({ length: 40 }, run));
-  expect(most).toBe(1);
-  await Promise.all(Array.from({ length: 40 }, run));
-  expect(most).toBe(expected);
+  expect(await mostAtOnce()).toBe(1);
+  if (fails) await mostAtOnce(new Error('too many series'));
+  expect(await mostAtOnce()).toBe(most);
 });

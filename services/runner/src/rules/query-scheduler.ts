@@ -121,6 +121,8 @@ export class QueryScheduler {
       return result;
     } catch (error) {
       if (attempt.signal.reason === preempted) return preempted;
+      // It may have failed because it has become heavy.
+      if (this.#known.get(text) === this.#light) this.#known.set(text, this.#levels[0]!);
       throw error;
     } finally {
       cancelTimer();
