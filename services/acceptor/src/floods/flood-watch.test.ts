@@ -128,13 +128,15 @@ it.each<[string, string, (i: number) => object]>([
 });
 
 it.each([
-  ['the same metric', 1200, true, {}, 'user'],
-  ['the same metric, with time to spare,', 0, false, {}, 'user'],
-  ['another metric', 0, true, { __name__: 'n' }, 'user'],
-  ['another namespace', 0, true, { namespace: 'bank' }, 'user'],
-  ['a deployment', 0, true, {}, 'pod'],
-])('a second burst of %s loses %d series', (_, rejected, isStrained, other, label) => {
-  const { cluster, registry, store } = open({ floodGrowthMax: 3000 });
+  ['the same metric', 1200, true, 80_000, {}, 'user'],
+  ['the same metric, with time to spare,', 0, false, 80_000, {}, 'user'],
+  ['the same metric, with time to spare but less memory,', 200, false, 32_000, {}, 'user'],
+  ['the same metric, with time to spare but little memory,', 1200, false, 8000, {}, 'user'],
+  ['another metric', 0, true, 80_000, { __name__: 'n' }, 'user'],
+  ['another namespace', 0, true, 80_000, { namespace: 'bank' }, 'user'],
+  ['a deployment', 0, true, 80_000, {}, 'pod'],
+])('a second burst of %s loses %d series', (_, rejected, isStrained, seriesMax, other, label) => {
+  const { cluster, registry, store } = open({ floodGrowthMax: 3000, seriesMax });
   function send(labels: object, from: number): number {
     const series = Array.from({ length: 2100 }, (_, i) => ({
       labels: { ...labels, [label]: `${from + i}` },

@@ -124,7 +124,7 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
 function reasonOf(registry: SeriesRegistry, tenant: string): string {
   const isFull = registry.isFull(tenant);
   if (!isFull && registry.live < registry.seriesMax && registry.hasStoppedFlood(tenant))
-    return `a metric has gained ${registry.floodGrowthMax} series in a flood while SignalDB is busy, so samples of its new series are rejected. Remove the label that has exploded, or ask the operator to set acceptor.seriesMax, which lets a flood grow to that limit`;
+    return `a metric has gained at least ${registry.floodGrowthMax} series in a flood, so samples of its new series are rejected. Remove the label that has exploded, or ask the operator to set acceptor.seriesMax, which lets a flood grow to that limit`;
   const cause = isFull
     ? `the labels of ${registry.liveOf(tenant)} live series fill their part of the memory`
     : `the acceptor has reached its limit of ${registry.seriesMax} live series (acceptor.seriesMax)`;

@@ -16,11 +16,16 @@ const fullExtraShare = 0.05;
 const exemptSeriesMax = 256;
 /** Times are counted from before the start, so that they are above 0 even if the clock is set back. */
 const originSeconds = 2 ** 29;
+/** A flood costs time only minutes later, so one that looks harmless must not fill the memory either. */
+const floodShare = 1 / 8;
 
 export interface SeriesRegistryOptions {
   /** The limit of live series of all tenants. Default: none. */
   readonly seriesMax?: number;
-  /** How many series a metric may gain in a flood while the process is strained. Default: any number. */
+  /**
+   * How many series a metric may gain in a flood. Unless the process is strained, it may also gain an eighth of
+   * `seriesMax`. Default: any number.
+   */
   readonly floodGrowthMax?: number;
   /** The metrics of which a few series are accepted beyond the limit, because they report its cause. */
   readonly exemptMetrics?: readonly string[];
@@ -193,8 +198,10 @@ export class SeriesRegistry {
   }
 
   #isStopped({ floods, shares }: TenantSeries, source: number): boolean {
-    const usual = this.isStrained ? floods?.get(source) : undefined;
-    return usual !== undefined && (shares.counts.get(source) ?? 0) >= usual + this.floodGrowthMax;
+    const usual = floods?.get(source);
+    if (usual === undefined) return false;
+    const growthMax = Math.max(this.floodGrowthMax, this.isStrained ? 0 : floodShare * this.seriesMax);
+    return (shares.counts.get(source) ?? 0) >= usual + growthMax;
   }
 
   /** Admits every series while the synchronous function `decode` runs. */
