@@ -3,7 +3,7 @@ import { intervalMs } from './cluster.ts';
 import type { StreamOptions } from './stream.ts';
 
 const [minuteMs, hourMs] = [60_000, 3_600_000];
-/** The time that a store has to start, before a stream in real time begins. */
+/** A stream in real time begins this much later, so that the database has started by then. */
 const startMs = 30_000;
 
 export interface TimelineOptions extends Pick<StreamOptions, 'rounds'> {

@@ -86,7 +86,8 @@ export async function measureLogs(args: string[]): Promise<void> {
   if (stored ? program && !stored.hasPeer : (await readdir(dir)).length > 0)
     throw flagError(`${dir} lacks the lines of a store; delete it, or choose another --dir`);
 
-  // The first line is five minutes into an hour. The clock of stored lines must not go back.
+  // The clock is set back so that the first line is five minutes into an hour. A run that only queries an earlier
+  // run's lines keeps the real clock, or else these lines could lie in its future.
   const startMs = Date.now() + (flags.fast ? -60_000 * flags.minutes : 30_000);
   const clockBackMs = stored ? 0 : clockBackFor(startMs, -55 * 60_000);
   const nodeFlags = [clockBackFlag(clockBackMs), ...(flags['node-flag'] ?? [])];

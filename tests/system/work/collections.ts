@@ -9,7 +9,7 @@ const [usedBytes, collectionCpuMs] = [270 * MiB, 70];
 const garbageBytesMax = 160 * MiB;
 const garbageBytesPerCpuMs = 64 << 10;
 const [checkMs, durationMs] = [250, 600_000];
-/** The shares of a core that ingest takes. */
+/** The modelled process runs once at each of these CPU loads, in cores. */
 const loads = [0.15, 0.6];
 
 /** The calls are collections and trims. The bytes are returned to the operating system, and have to be faulted in again. */

@@ -71,7 +71,10 @@ export class ReadViews {
     return tables;
   }
 
-  /** A barrier for all times needs every writer. So a query that may need fewer doesn't depend on it. */
+  /**
+   * Shares a barrier that began while the query was queued. That barrier needs every writer, and the query may not. So
+   * after any failure or gap this returns undefined: the query then passes its own barrier, and reports that one's error.
+   */
   async #afterWait(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
     if (!request.waitedMs || isPast(request)) return undefined;
     const tables = await new ReadView(this.#options, request).snapshots(request).catch(() => undefined);

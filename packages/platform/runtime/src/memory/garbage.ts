@@ -108,7 +108,7 @@ export interface CollectableProcess extends Collectable {
 export interface ProcessTidierOptions {
   /** Whether the process may share its machine, so that it trades some CPU time for memory. */
   readonly isFrugal: boolean;
-  /** Replaces the clock of the process' CPU time. */
+  /** Returns the CPU time that the process has used. Tests set it; the default reads `process.cpuUsage`. */
   readonly cpuMs?: () => number;
 }
 

@@ -16,7 +16,10 @@ const filesMax = 64;
 /** This long after the time of its rows, a partition hardly changes any more. */
 const settledMs = 3_600_000;
 
-/** By their paths, the files that were added to hours with a roll-up. Only those with equal values are combined. */
+/**
+ * Maps the path of each file that was added after its hour was rolled up to a key for the roll-ups that lack it. Only
+ * files with the same key are combined: replacing a rolled-up file would put its roll-up out of use.
+ */
 export type LateFiles = ReadonlyMap<string, string>;
 
 /** Groups consecutive files that have the same key. */
