@@ -25,7 +25,7 @@ const all = parseLogQuery('{app=~".+"}');
 /** A line such as `a1` has the second 1. `a1@p` is in the stream of the pod p, and `a1#m` has the metadata m. */
 const requestOf = (lines: string): Stream[] =>
   lines.split(' ').map((text) => {
-    const [, line, pod = 'x', note = ''] = /^(\w+)(?:@(\w))?(?:#(\w))?$/.exec(text)!;
+    const [, line, pod = 'x', note = ''] = /^(\w+)(?:@(\w+))?(?:#(\w))?$/.exec(text)!;
     return { labels: { app: 'shop', pod }, entries: [[epochNs + BigInt(line!.slice(1)) * second, line!, { note }]] };
   });
 
@@ -89,6 +89,18 @@ test.each([
 ])('whether the file of %s is marked as having distinct rows: %s', async (lines, isMarked) => {
   expect((await storeRequests([requestOf(lines)], 'file'))[0]!.hasDistinctRows).toBe(isMarked);
 });
+
+const inManyPods = Array.from({ length: 300 }, (_, pod) => `a1@p${pod}`).join(' ');
+test.each([
+  ['', true],
+  [' a1@p150', false],
+  [' a1@p0', false],
+])(
+  'whether a file is marked in which 300 pods have the same line at one time, and then%s: %s',
+  async (more, isMarked) => {
+    expect((await storeRequests([requestOf(inManyPods + more)], 'file'))[0]!.hasDistinctRows).toBe(isMarked);
+  },
+);
 
 test.each<[string, Record<string, string>, Record<string, string>]>([
   ['the time of observation', { observed_timestamp: '1' }, { observed_timestamp: '2' }],

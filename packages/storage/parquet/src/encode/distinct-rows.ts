@@ -18,10 +18,17 @@ export interface RowIdentity {
   readonly overflows?: readonly string[];
 }
 
-/** With more rows of one time and content, the check gives up, because it compares each pair of them. */
+/** With more rows of one time, content and common labels, the check gives up, because it compares each pair of them. */
 const comparisonsMax = 256;
 
 const isEmpty = ({ offsets }: PackedColumn, row: number): boolean => offsets![row] === offsets![row + 1];
+
+type Hasher = (row: number, seed: number) => number;
+
+function hasherOf({ values, offsets }: PackedColumn): Hasher {
+  const view = new DataView(values!.buffer, values!.byteOffset, values!.byteLength);
+  return (row, seed) => hashBytes(view, offsets![row]!, offsets![row + 1]! - offsets![row]!, seed);
+}
 
 /** Equal for all columns that may give the same label: without the scope, punctuation, and what readers add to a name. */
 const stemOf = (name: string): string =>
@@ -64,27 +71,40 @@ export function distinctRowsTest(packed: PackedRows, identity: RowIdentity): (ro
       labels.some((column) => differIn(column, a, b)));
   const words = columnNamed(packed, identity.time).column.values as Int32Array;
   const haveSameTime = (a: number, b: number) => words[2 * a] === words[2 * b] && words[2 * a + 1] === words[2 * b + 1];
-  const view = new DataView(content.values!.buffer, content.values!.byteOffset, content.values!.byteLength);
-  const offsets = content.offsets!;
   const index = new HashIndex();
+  const ofContent = [hasherOf(content)];
+  const ofLabels = labels.map(hasherOf);
 
-  function isDistinctRun(rows: Int32Array, from: number, to: number): boolean {
+  /** Compares the rows whose hashes are equal. Undefined if a row has more than `max` such rows before it. */
+  function compareRun(run: Int32Array, hashers: readonly Hasher[], max: number): boolean | undefined {
     index.clear();
-    for (let i = from; i < to; i++) {
-      const row = rows[i]!;
-      const hash = hashBytes(view, offsets[row]!, offsets[row + 1]! - offsets[row]!, 0);
-      let comparisons = 0;
-      for (let earlier = index.find(hash); earlier >= 0; earlier = index.findNext(earlier))
-        if (++comparisons > comparisonsMax || !differ(row, rows[from + earlier]!)) return false;
+    for (let i = 0; i < run.length; i++) {
+      let [hash, comparisons] = [0, 0];
+      for (const hashOf of hashers) hash = hashOf(run[i]!, hash);
+      for (let earlier = index.find(hash); earlier >= 0; earlier = index.findNext(earlier)) {
+        if (++comparisons > max) return undefined;
+        if (!differ(run[i]!, run[earlier]!)) return false;
+      }
       index.add(hash);
     }
     return true;
   }
 
+  /** Many pods may write the same line in one second. Labels that every row has tell them apart. */
+  function isDistinctRun(run: Int32Array): boolean {
+    const byContent = compareRun(run, ofContent, 1);
+    if (byContent !== undefined) return byContent;
+    const mayHide = overflows.some((column) => run.some((row) => !isEmpty(column, row)));
+    const isTelling = (column: PackedColumn) =>
+      !mayHide && differIn(column, run[0]!, run.at(-1)!) && run.every((row) => !isEmpty(column, row));
+    const hashers = [...ofContent, ...ofLabels.filter((_, i) => isTelling(labels[i]!))];
+    return compareRun(run, hashers, comparisonsMax) ?? false;
+  }
+
   return (rows) => {
     for (let from = 0, to = 1; from < rows.length; from = to++) {
       while (to < rows.length && haveSameTime(rows[from]!, rows[to]!)) to++;
-      if (to - from > 1 && !isDistinctRun(rows, from, to)) return false;
+      if (to - from > 1 && !isDistinctRun(rows.subarray(from, to))) return false;
     }
     return true;
   };
