@@ -1660,6 +1660,9 @@ importers:
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster/cluster
+      '@signaldb/columns':
+        specifier: workspace:*
+        version: link:../../packages/storage/columns
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../../packages/query/duckdb

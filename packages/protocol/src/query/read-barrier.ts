@@ -170,6 +170,10 @@ export const recentBatches = requestMessage(
     columns: z.array(z.string()).optional(),
     /** Only the spans of this trace: 32 hexadecimal digits. Batches without any come without rows. */
     traceId: text.optional(),
+    /** Lines that don't match this LogQL selector may be left out. */
+    selector: z
+      .array(z.object({ name: text, operator: z.enum(['=', '!=', '=~', '!~']), value: z.string() }))
+      .optional(),
   }),
 );
 export type RecentBatchesTicket = Content<typeof recentBatches>;

@@ -11,12 +11,13 @@ export type Caches = Readonly<ReturnType<typeof createCaches>>;
 
 /** Without `track`, the caches appear neither in the budget nor in the metrics. */
 export function createCaches(memory: Pick<CacheBudget, 'part'> & Partial<CacheBudget>) {
-  function cacheIn(part: MemoryPart, share: number, name: string): Cache {
+  function cacheIn(part: MemoryPart, share: number, name: string, ageMsMax?: number): Cache {
     // Only these parts are large enough to matter when memory is short, and only scans overflow them.
     const isOfScans = part === 'querier.columns' || part === 'querier.trace-places';
     const cache = new Cache({
       name: memory.track && name,
       bytesMax: share * memory.part(part),
+      ...(ageMsMax && { ageMsMax }),
       ...(isOfScans && { random: Math.random }),
     });
     memory.track?.(part, { bytes: () => cache.bytes, shrink: (bytes) => (isOfScans ? cache.shrink(bytes) : 0) });
@@ -26,6 +27,8 @@ export function createCaches(memory: Pick<CacheBudget, 'part'> & Partial<CacheBu
     columns: cacheIn('querier.columns', 4 / 5, 'columns'),
     /** Apart from the columns, so that a large scan can't evict them. */
     results: cacheIn('querier.columns', 1 / 5, 'results'),
+    /** Recent batches that were copied from another process or thread. Most are in a file after a minute. */
+    batches: cacheIn('querier.columns', 1 / 4, 'copied-batches', 60_000),
     footers: cacheIn('querier.footers', 1, 'footers'),
     /** Apart from the other side files, because every query of traces needs them. */
     traceFilters: cacheIn('querier.trace-filters', 1, 'trace-filters'),

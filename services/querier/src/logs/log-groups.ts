@@ -1,27 +1,34 @@
 import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
 import { logSummaries, type SummaryInfo, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
+import type { Selector } from '@signaldb/log-engine/selector';
 import { openSummary } from '@signaldb/side-files/summary';
 import type { Needs } from '@signaldb/side-files/word-index';
 import { isSortedFile } from '@signaldb/tables';
 import { localPathOf } from '../files/fetch-file.ts';
 import { findWords } from '../files/find-words.ts';
+import { selectorKey } from '../files/read-batches.ts';
 import { sourceOf } from '../row-groups/row-groups.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
 import { currentSummary } from './current-summary.ts';
 
-/**
- * Opens the rows of `logs` for the log engine.
- * @param needed if a file's word index has no such line, not even its footer is read
- */
+interface Narrowing {
+  /** If a file's word index has no such line, not even its footer is read. */
+  readonly needed?: Needs | undefined;
+  /** The writers leave out the lines in their memory that don't match it. */
+  readonly selector?: Selector | undefined;
+}
+
+/** Opens the rows of `logs` for the log engine. */
 export const logOpener = (
   { rowGroups, sideFiles }: ScanContext,
   tenant: string,
-  needed?: Needs,
+  { needed, selector }: Narrowing = {},
 ): GroupOpener<LogGroup> => ({
   // The engine tests streams in summaries, and reads only the pages of the permitted ones.
   appliesPolicy: true,
-  ofBatch: (file, rows) => [logGroup(sourceOf(file).key, rows, file)],
+  batchRows: { selector },
+  ofBatch: (file, rows) => (rows.rows > 0 ? [logGroup(sourceOf(file).key + selectorKey(selector), rows, file)] : []),
   async ofFile(file, open) {
     const found = new Map<string, ReturnType<typeof findWords>>();
     function find(needs: Needs): ReturnType<typeof findWords> {

@@ -5,10 +5,13 @@ import {
   type LogGroup,
   type LogWindow,
   type LogWindows,
+  type Plan,
   type WindowRequest,
   withTenantLabel,
 } from '@signaldb/log-engine';
+import { selectorOf } from '@signaldb/log-engine/selector';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { isRemoteBatch } from '../files/read-batches.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { allGroups, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
 import { type LazyFiles, type TimeWindow, timeWindows } from '../tables/lazy-files.ts';
@@ -24,13 +27,24 @@ function weightOf({ source, rows, times: { min = 0n, max = min } }: TableFile): 
   return Math.min(weightMax, 1 + rows / rowsPerWeight + Number(max - min) / nsPerWeight);
 }
 
-/** Returns a function that opens the uncommitted rows of some times, each file and batch once. */
+/** Fewer bytes are copied whole, because all selectors then share one copy. */
+const copiedBytesMax = 4 << 20;
+
+/**
+ * Returns a function that opens the uncommitted rows of some times, each file and batch once for each selector. In a
+ * flood, the writers apply the selector, so that other queries don't copy the flood.
+ */
 function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantTables) {
-  const opened = new Map<TableFile, Promise<ReadonlyMap<TableFile, readonly LogGroup[]>>>();
-  return async (times: TimeRange): Promise<LogGroup[]> => {
-    const files = tables.get('logs')!.files.filter((file) => overlaps(file.times, times));
+  const all = tables.get('logs')!.files;
+  const isMuch = all.filter(isRemoteBatch).reduce((sum, { bytes }) => sum + bytes, 0) > copiedBytesMax;
+  const bySelector = new Map<string, Map<TableFile, Promise<ReadonlyMap<TableFile, readonly LogGroup[]>>>>();
+  return async (times: TimeRange, plan: Plan): Promise<LogGroup[]> => {
+    const selector = isMuch ? selectorOf(plan) : [];
+    const key = JSON.stringify(selector);
+    const opened = bySelector.get(key) ?? bySelector.set(key, new Map()).get(key)!;
+    const files = all.filter((file) => overlaps(file.times, times));
     const missing = files.filter((file) => !opened.has(file));
-    const opening = open(logOpener(context, tenant), missing);
+    const opening = open(logOpener(context, tenant, selector.length > 0 ? { selector } : {}), missing);
     for (const file of missing) opened.set(file, opening);
     return (await Promise.all(files.map(async (file) => (await opened.get(file)!).get(file)!))).flat();
   };
@@ -83,7 +97,7 @@ export function logWindows(context: ScanContext, tenants: readonly TenantTables[
   return async function* (request) {
     const { times, plan, mayEndEarly } = request;
     // Writers keep these rows only for a short time, so they can't wait for their window. That gets any failure.
-    for (const open of uncommitted) open(times).catch(() => {});
+    for (const open of uncommitted) open(times, plan).catch(() => {});
     const walk = fileWindows(indexes, request);
     async function openNext(): Promise<LogWindow | undefined> {
       const next = await walk.next();
@@ -91,8 +105,8 @@ export function logWindows(context: ScanContext, tenants: readonly TenantTables[
       const opened = tenants.map(async ({ tenant, open }, i) => {
         const committed = next.value.files[i]!.filter(({ source }) => source.kind === 'object');
         const groups = await Promise.all([
-          uncommitted[i]!(next.value.times),
-          open(logOpener(context, tenant, plan.textNeeds), committed).then(allGroups),
+          uncommitted[i]!(next.value.times, plan),
+          open(logOpener(context, tenant, { needed: plan.textNeeds }), committed).then(allGroups),
         ]);
         return groups.flat().map((group) => labelled(group, tenant));
       });

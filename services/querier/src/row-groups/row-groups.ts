@@ -13,6 +13,7 @@ import {
 import type { ByteReader, SchemaElement } from '@signaldb/parquet';
 import type { FooterPlaces } from '@signaldb/parquet/scan';
 import { PartialResults, type Source } from '@signaldb/query-kit/partial-results';
+import { orAborted } from '@signaldb/runtime/async';
 import type { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch } from 'apache-arrow';
 import pMap from 'p-map';
@@ -21,7 +22,13 @@ import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
 import { namingDamage, ownUriOf } from '../files/damaged-files.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
-import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
+import {
+  type FetchBatches,
+  isRemoteBatch,
+  type ReadBatchesOptions,
+  readBatches,
+  selectorKey,
+} from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile, unrestricted } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
 import { withoutHiddenRows } from './hidden-rows.ts';
@@ -31,8 +38,8 @@ export interface RowGroupsOptions {
   readonly deletedRows: (tenant: string, file: TableFile) => Promise<Uint32Array>;
   readonly origins: FileOrigins;
   /** Default: `readBatches`. */
-  readonly fetchBatches?: RowGroups['fetchBatches'] | undefined;
-  readonly caches: Pick<Caches, 'columns' | 'results' | 'footers'>;
+  readonly fetchBatches?: FetchBatches | undefined;
+  readonly caches: Pick<Caches, 'columns' | 'results' | 'footers' | 'batches'>;
 }
 
 /** The row groups of a file, without deleted and hidden rows. */
@@ -47,6 +54,8 @@ export interface StoredRows {
 }
 
 const groupsAtOnce = 16;
+/** The objects of a batch's schema and columns. */
+const batchBytesMin = 16 << 10;
 
 /** The memory that the footer of a row group takes at most. */
 const footerBytesOf = ({ leaves }: Pick<RowGroup, 'leaves'>): number => 1024 + 160 * leaves.size;
@@ -131,14 +140,31 @@ export class RowGroups {
     return { opened, constants, isAltered, bytesInMemory: reader.bytesInMemory ?? 0 };
   }
 
-  /** See {@link readBatches}. */
-  fetchBatches(files: readonly TableFile[], options: ReadBatchesOptions): Promise<ReadonlyMap<TableFile, RecordBatch>> {
-    return this.#options.fetchBatches?.(files, options) ?? readBatches(this.#options.origins.clients, files, options);
+  /** See {@link readBatches}. Queries share the copies. The missing ones are fetched in one call. */
+  async fetchBatches(
+    files: readonly TableFile[],
+    { signal, ...rows }: ReadBatchesOptions,
+  ): Promise<ReadonlyMap<TableFile, RecordBatch>> {
+    const { origins, caches, fetchBatches } = this.#options;
+    if (!fetchBatches && !files.some(isRemoteBatch)) return readBatches(origins.clients, files, { ...rows, signal });
+    const missing: TableFile[] = [];
+    const fetchMissing = () => fetchBatches?.(missing, rows) ?? readBatches(origins.clients, missing, rows);
+    let fetched: ReturnType<FetchBatches> | undefined;
+    const entries = files.map(async (file) => {
+      async function copy(): Promise<RecordBatch> {
+        missing.push(file);
+        fetched ??= Promise.resolve().then(fetchMissing);
+        return (await fetched).get(file)!;
+      }
+      const key = fileId(file.source) + JSON.stringify(rows);
+      return [file, await caches.batches.load(key, copy, ({ data }) => batchBytesMin + data.byteLength)] as const;
+    });
+    return new Map(await orAborted(Promise.all(entries), signal));
   }
 
-  /** Opens a recent batch. Queries that want other columns of it use the same place in the cache. */
-  ofBatch(file: TableFile, batch: RecordBatch): RowGroup {
-    return rowGroupOfBatch(batch, { cache: this.cache, key: fileId(file.source) });
+  /** Opens a recent batch. Queries that want other columns of the same rows use the same place in the cache. */
+  ofBatch(file: TableFile, batch: RecordBatch, { selector }: ReadBatchesOptions = {}): RowGroup {
+    return rowGroupOfBatch(batch, { cache: this.cache, key: fileId(file.source) + selectorKey(selector) });
   }
 }
 

@@ -92,19 +92,21 @@ export function scanTables<T>(
       }),
     );
     const recentFiles = recent.map(({ file }) => file);
-    const { columns, traceId } = opener.batchRows ?? {};
+    const { columns, traceId, selector } = opener.batchRows ?? {};
     const tested = policy ? resourcePathsOf(policy).map((path) => path.split('\0')[0]!) : [];
     const [batches, opened] = await Promise.all([
       rowGroups.fetchBatches(recentFiles, {
         columns: columns && [...new Set([...columns, ...tested])],
         traceId,
+        selector,
         signal,
       }),
       Promise.all(ofFiles),
     ]);
     const ofBatches = recent.map(async ({ table, file }) => {
       // The few rows of one trace aren't worth a place in the cache.
-      const all = traceId ? rowGroupOfBatch(batches.get(file)!) : rowGroups.ofBatch(file, batches.get(file)!);
+      const batch = batches.get(file)!;
+      const all = traceId ? rowGroupOfBatch(batch) : rowGroups.ofBatch(file, batch, { selector });
       return [file, opener.ofBatch(file, await withoutHiddenRows(all, asOpened(file).policy), table.name)] as const;
     });
     return new Map([...(await Promise.all(ofBatches)), ...stored.map(({ file }, i) => [file, opened[i]!] as const)]);

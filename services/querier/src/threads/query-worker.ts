@@ -4,7 +4,7 @@ import { flushCompileCache } from 'node:module';
 import { parentPort, workerData } from 'node:worker_threads';
 import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
-import { Cache, cacheUsage } from '@signaldb/runtime/cache';
+import { cacheUsage } from '@signaldb/runtime/cache';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
 import { Task } from '@signaldb/runtime/scheduler';
 import { Channel, lowerThreadPriority } from '@signaldb/runtime/threads';
@@ -47,14 +47,12 @@ const procedures: ThreadProcedures = {
     collectGarbage ??= v8Collector();
     collectGarbage();
   },
-  forget: (ids) => forgetFiles({ ...caches, batches }, isGoneOf(ids)),
+  forget: (ids) => forgetFiles(caches, isGoneOf(ids)),
 };
 
 const main = new Channel<MainProcedures>(parentPort!, procedures, queryErrors);
 const origins = remoteOrigins(main, storeDir);
 const caches = createCaches(memory);
-const batches = new Cache({ name: 'copied-batches', bytesMax: memory.part('querier.columns') / 4 });
-memory.track('querier.columns', { bytes: () => batches.bytes, shrink: (bytes) => batches.shrink(bytes) });
 const engines = createAnswers({
   config,
   memory,
@@ -67,7 +65,7 @@ const engines = createAnswers({
     onFallback: (...report) => void main.call('fallback', report).catch(() => {}),
     onWanted: (wanted) => void main.call('wantSideFile', wanted).catch(() => {}),
   }),
-  fetchBatches: remoteBatches(main, batches),
+  fetchBatches: remoteBatches(main),
   deletedRows: (tenant, file) =>
     main.call('deletedRows', { tenant, file: encodeFile(file), metadata: file.projection?.metadata }),
 });

@@ -3,11 +3,12 @@ import { afterEach, expect, it } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { recentBatches } from '@signaldb/protocol';
-import { Cache } from '@signaldb/runtime/cache';
 import { Channel } from '@signaldb/runtime/threads';
 import { tableFromArrays } from 'apache-arrow';
+import { createCaches } from '../files/caches.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import type { TableFile } from '../files/table-file.ts';
+import { RowGroups, type RowGroupsOptions } from '../row-groups/row-groups.ts';
 import { queryErrors } from './errors.ts';
 import { type MainDeps, mainProcedures } from './main-procedures.ts';
 import type { MainProcedures } from './messages.ts';
@@ -23,25 +24,39 @@ function connect(origins: object): Channel<MainProcedures> {
 }
 
 const batchesNamed = (...names: string[]) =>
-  names.map((name) => ({ source: { kind: 'batch', name, location: 'inproc://writer' } }) as TableFile);
+  names.map((name) => ({ source: { kind: 'batch', name, location: 'grpc://writer' } }) as TableFile);
 
-it('copies each recent batch once for the same columns, and leaves the writer its memory', async () => {
-  const asked: string[] = [];
-  const values = Float64Array.of(1, 2);
-  async function* doGet(ticket: Uint8Array) {
-    const { names } = recentBatches.parse(ticket);
-    asked.push(names.join('+'));
-    for (const name of names)
-      yield { batch: tableFromArrays({ [name]: values }).batches[0], appMetadata: Buffer.from(name) };
-  }
-  const cache = new Cache({});
-  const batches = remoteBatches(connect({ clients: { get: () => ({ doGet }) } }), cache);
-  await batches(batchesNamed('a', 'b'), {});
-  const found = await batches(batchesNamed('c', 'b'), {});
-  await batches(batchesNamed('b'), { columns: ['b'] });
-  expect([...found.values()].map((batch) => batch.get(1)!.toJSON())).toEqual([{ c: 2 }, { b: 2 }]);
-  expect([asked, values.length]).toEqual([['a+b', 'c', 'b'], 2]);
-});
+function fetcher(where: string, doGet: unknown): RowGroups['fetchBatches'] {
+  const origins = { clients: { get: () => ({ doGet }) } };
+  const ofThread = remoteBatches(connect(origins));
+  const options = {
+    origins,
+    caches: createCaches({ part: () => 1e7 }),
+    fetchBatches: where === 'thread' ? ofThread : undefined,
+  };
+  const groups = new RowGroups(options as unknown as RowGroupsOptions);
+  return (files, rows) => groups.fetchBatches(files, rows);
+}
+
+it.each(['thread', 'querier'])(
+  'a %s copies each batch once for the same columns, and leaves the writer its memory',
+  async (where) => {
+    const asked: string[] = [];
+    const values = Float64Array.of(1, 2);
+    async function* doGet(ticket: Uint8Array) {
+      const { names } = recentBatches.parse(ticket);
+      asked.push(names.join('+'));
+      for (const name of names)
+        yield { batch: tableFromArrays({ [name]: values }).batches[0], appMetadata: Buffer.from(name) };
+    }
+    const batches = fetcher(where, doGet);
+    await batches(batchesNamed('a', 'b'), {});
+    const found = await batches(batchesNamed('c', 'b'), {});
+    await batches(batchesNamed('b'), { columns: ['b'] });
+    expect([...found.values()].map((batch) => batch.get(1)!.toJSON())).toEqual([{ c: 2 }, { b: 2 }]);
+    expect([asked, values.length]).toEqual([['a+b', 'c', 'b'], 2]);
+  },
+);
 
 it.each([
   ['a writer that has stopped', new GrpcError(Status.UNAVAILABLE, 'closed'), true],
@@ -49,9 +64,7 @@ it.each([
   ['a fault', new TypeError('fault'), false],
 ])('tells a thread whether to list the tables again after %s', async (_, error, isGone) => {
   const doGet = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
-  const cache = new Cache({});
-  const batches = remoteBatches(connect({ clients: { get: () => ({ doGet }) } }), cache);
-  expect(await batches(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
+  expect(await fetcher('thread', doGet)(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
 });
 
 it('keeps the code of an error of the store', async () => {

@@ -3,8 +3,8 @@ import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Channel } from '@signaldb/runtime/threads';
 import type { FileOrigins } from '../files/fetch-file.ts';
-import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
-import type { RowGroups } from '../row-groups/row-groups.ts';
+import type { FetchBatches } from '../files/read-batches.ts';
+import { unrestricted } from '../files/table-file.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
 import { readOnce } from '../tables/lazy-files.ts';
 import { reading, storeError } from '../tables/restarts.ts';
@@ -64,29 +64,11 @@ export function remoteOrigins(main: Main, storeDir: string | undefined): FileOri
   return { store, clients: { get: writerAt } } as FileOrigins;
 }
 
-/**
- * Like `readBatches`. The copies are kept in `cache`, because each takes the main thread's time. The missing ones are
- * fetched in one call, which other queries may wait for too.
- */
-export function remoteBatches(main: Main, cache: Cache): RowGroups['fetchBatches'] {
-  return async (files, { columns, traceId }) => {
-    const missing: TableFile[] = [];
-    let fetched: ReturnType<MainProcedures['batches']> | undefined;
-    const entries = files.map(async (file) => {
-      const copy = async () => {
-        // A policy can't be sent to another thread. `scanTables` applies it to the copy.
-        const index = missing.push(unrestricted(file)) - 1;
-        fetched ??= Promise.resolve().then(() => main.call('batches', { files: missing, columns, traceId }));
-        const bytes = (await fetched).buffers[index]!;
-        return { batch: decodeBatch(bytes), bytes: bytes.length };
-      };
-      const { batch } = await cache.load(
-        fileId(file.source) + JSON.stringify([columns, traceId]),
-        copy,
-        ({ bytes }) => bytes,
-      );
-      return [file, batch] as const;
-    });
-    return new Map(await Promise.all(entries));
+/** Like `readBatches`. */
+export function remoteBatches(main: Main): FetchBatches {
+  return async (files, rows) => {
+    // A policy can't be sent to another thread. `scanTables` applies it to the copy.
+    const { buffers } = await main.call('batches', { files: files.map(unrestricted), ...rows });
+    return new Map(files.map((file, i) => [file, decodeBatch(buffers[i]!)]));
   };
 }

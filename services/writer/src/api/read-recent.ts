@@ -42,7 +42,7 @@ export function listBatches(
  */
 export async function* readBatches(
   { recentBatches }: Pick<WriterContext, 'recentBatches'>,
-  { names, columns, traceId }: RecentBatchesTicket,
+  { names, columns, traceId, selector }: RecentBatchesTicket,
 ): AsyncGenerator<FlightMessage> {
   const batches = names.map((name) => {
     const batch = recentBatches.get(name);
@@ -50,10 +50,12 @@ export async function* readBatches(
     throw new GrpcError(Status.NOT_FOUND, `there is no batch "${name}" in memory any more: list the rows again`);
   });
   const task = new Task(['queries', '']);
+  const linesOf = selector && (await import('../recent/selected-lines.ts')).selectedLines(selector);
   for (const listed of batches) {
     await task.begin();
     const { name, parts } = listed;
-    const batch = traceId === undefined ? listed : new RecentBatch(name, rowsOfTrace(parts, traceId));
+    const wanted = traceId === undefined ? await linesOf?.(parts) : rowsOfTrace(parts, traceId);
+    const batch = wanted ? new RecentBatch(name, wanted) : listed;
     yield { batch: batch.select(columns), appMetadata: Buffer.from(name) };
   }
 }

@@ -81,7 +81,7 @@ function maskOfHits(codes: Codes, hits: Uint8Array): Mask | false {
 /** Its searches are much faster than those of other arrays. */
 const bytesOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length);
 
-async function match(rows: RowGroup, condition: Condition, signal?: AbortSignal): Promise<Mask | boolean> {
+export async function match(rows: RowGroup, condition: Condition, signal?: AbortSignal): Promise<Mask | boolean> {
   if (condition.type === 'matcher') return matchLabel(rows, condition, signal);
   const decisive = condition.type === 'or';
   const left = await match(rows, condition.left, signal);
