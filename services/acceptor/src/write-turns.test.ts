@@ -63,8 +63,8 @@ it('serves a large, steady sender beside a lasting flood from many smaller ones'
 });
 
 it.each<[number, Partial<Write>, number]>([
-  [99, {}, 0],
-  [100, {}, 500],
+  [49, {}, 0],
+  [50, {}, 500],
   [100, { bytes: 1000 }, 0],
   [100, { signal: 'metrics' }, 500],
   [1000, { bytes: 1000 }, 500],
@@ -99,6 +99,26 @@ it('takes everything while the writer is unavailable, and then three quarters of
   fill(585);
   host.work(300);
   expect(fill(9999)).toBe(585);
+});
+
+it.each<[Partial<Write>, number]>([
+  [{}, 500],
+  [{ bytes: 1000 }, 0],
+  [{ isNeverDropped: true }, 0],
+])('while the writer is crowded, lets %j wait %d ms', async (write, expected) => {
+  const { host, backlog, send } = simulate();
+  backlog.setCrowded(true);
+  host.after(495, () => backlog.setCrowded(false));
+  const outcome = send(write);
+  await host.run(1000);
+  expect(await outcome).toBe(expected);
+});
+
+it('takes a surge again if the writer stays crowded, because then it is unavailable', () => {
+  const { host, backlog } = simulate();
+  backlog.setCrowded(true);
+  host.work(10_001);
+  expect(backlog.hasRoom(0.5)).toBe(true);
 });
 
 it('takes everything at once when the writer’s stream has broken', () => {

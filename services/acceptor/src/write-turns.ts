@@ -23,7 +23,7 @@ const smallWaitingMin = 256;
 const [surgeWaitMsMax, waitMsMax] = [1000, 3000];
 const waitMsMaxOf = (workClass: string): number => (workClass === 'surges' ? surgeWaitMsMax : waitMsMax);
 /** By how many windows the writer may be behind for a request. */
-const windowsMax = { usual: 12, small: 3, large: 1 };
+const windowsMax = { usual: 12, small: 3, large: 0.5 };
 /** If no large request of a surge has had a turn for so long, one counts as small. */
 const starvedMs = 1500;
 

@@ -40,6 +40,7 @@ import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
 import { CommitSlots } from './pacing/commit-slots.ts';
+import { Crowding } from './pacing/crowding.ts';
 import { type HandOver, watchHandOver } from './receive/hand-over.ts';
 import { LogRegistry } from './receive/log-registry.ts';
 import { type LostLogs, startLostLogs } from './receive/lost-logs.ts';
@@ -163,6 +164,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       }),
       setAsideFiles: new SetAsideFiles(store, (hasAny) => copies?.noteSetAside(hasAny)),
       memory: new ByteBudget(config.memoryBytesMax),
+      crowding: new Crowding(0.4 * config.memoryBytesMax),
       guard: memory.guard,
       hasAcceptor: inproc !== undefined,
       mergeMemory: new ByteBudget(config.mergeBytesMax),

@@ -13,6 +13,7 @@ import type { KeyIndexes } from './keys/key-indexes.ts';
 import type { WriterMetrics } from './metrics.ts';
 import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { CommitSlots } from './pacing/commit-slots.ts';
+import type { Crowding } from './pacing/crowding.ts';
 import type { Successes } from './pacing/retry-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 import type { RepeatWindow } from './rows/repeat-window.ts';
@@ -47,6 +48,8 @@ export interface WriterContext {
   readonly setAsideFiles: SetAsideFiles;
   /** Memory for received rows that aren't in a hot file yet, and for what is known of the uncommitted ones. */
   readonly memory: ByteBudget;
+  /** The part of that memory which waits for the encoder. */
+  readonly crowding: Crowding;
   /** Says when the memory of the whole process is short. */
   readonly guard: Pick<MemoryGuard, 'isShort' | 'room'>;
   /** Whether the acceptor is in this process. It then slows ingest when memory is short. */

@@ -116,6 +116,8 @@ export const logStreamAck = answerMessage(
      * no new ones.
      */
     seriesMemory: fields({ isShort: z.boolean(), fullTenants: z.array(z.string()) }).optional(),
+    /** Sent when it changes: whether so many rows wait for their hot files that the writer will soon take no more. */
+    isCrowded: z.boolean().optional(),
   }),
 );
 export type LogStreamAck = Content<typeof logStreamAck>;

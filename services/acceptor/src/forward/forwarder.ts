@@ -221,10 +221,15 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
           sendingLsn = cut.throughLsn;
         },
         onSent: (cut) => o.onSent?.(cut),
-        onAck: (ack) => (ack.seriesMemory ? o.onSeriesMemory?.(ack.seriesMemory) : onAck(ack, sendingLsn)),
+        onAck(ack) {
+          if (ack.seriesMemory) o.onSeriesMemory?.(ack.seriesMemory);
+          else if (ack.isCrowded !== undefined) o.backlog?.setCrowded(ack.isCrowded);
+          else onAck(ack, sendingLsn);
+        },
       });
     } finally {
       move.close();
+      o.backlog?.setCrowded(false);
       o.onSeriesMemory?.({ isShort: false, fullTenants: [] });
     }
   }

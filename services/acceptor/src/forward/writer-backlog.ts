@@ -21,6 +21,7 @@ export class WriterBacklog {
   #movedMs = 0;
   #flushedLsn = 0;
   #isBroken = false;
+  #crowdedMs = Number.NEGATIVE_INFINITY;
 
   /** @param flush sends the rows that wait for their batch to fill */
   constructor(windowBytes: number, flush: () => void, now: () => number = () => performance.now()) {
@@ -57,11 +58,17 @@ export class WriterBacklog {
     this.#isBroken = true;
   }
 
+  /** Call this when the writer says that its encoder is behind, or no longer. */
+  setCrowded(isCrowded: boolean): void {
+    this.#crowdedMs = isCrowded ? this.#now() : Number.NEGATIVE_INFINITY;
+  }
+
   /**
-   * Whether the backlog is smaller than so many windows.
+   * Whether the backlog is smaller than so many windows. A crowded writer counts as one window.
    * @param patienceMs after this silence of the writer, a request that may use several windows goes to the WAL anyway
    */
   hasRoom(windows: number, patienceMs = silentMsMax): boolean {
+    if (windows <= 1 && this.#now() - this.#crowdedMs <= surgeSilentMsMax) return false;
     if (this.#bytes - this.#excusedBytes < windows * this.#windowBytes) return true;
     if (this.#now() - this.#runs[0]!.atMs < windows * windowMs) return true;
     if (this.#flushedLsn < this.#runs[0]!.lsn) {

@@ -57,7 +57,8 @@ export async function* serveWriteStream(
   try {
     const marks = streams.tables.marksOf(log.logId);
     yield { appMetadata: logStreamOpened.encode({ logId: log.logId, epoch: log.epoch, marks, series: true }) };
-    using _ = streams.context.heads.pressure.watch((state) => log.reportMemory(state));
+    using _ = streams.context.heads.pressure.watch((seriesMemory) => log.reportMemory({ seriesMemory }));
+    using _crowding = streams.context.crowding.watch((isCrowded) => log.reportMemory({ isCrowded }));
     for await (const acknowledgement of log.acknowledgements()) yield { appMetadata: ackBytes(acknowledgement) };
   } finally {
     log.endInput();
@@ -68,8 +69,8 @@ export async function* serveWriteStream(
   }
 }
 
-function ackBytes({ level, lsn, refused, table: single, seriesMemory }: Acknowledgement): Uint8Array {
-  const ack = { lsn, durabilityLevel: level, timestampUs: Date.now() * 1000, seriesMemory };
+function ackBytes({ level, lsn, refused, table: single, ...memory }: Acknowledgement): Uint8Array {
+  const ack = { lsn, durabilityLevel: level, timestampUs: Date.now() * 1000, ...memory };
   if (single) {
     const { table: tableName, ...about } = single;
     return logStreamAck.encode({ ...ack, ...about, tableName, error: '' });

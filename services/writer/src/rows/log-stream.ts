@@ -41,6 +41,7 @@ export interface Acknowledgement {
   /** These rows won't reach the level. This is sent before an acknowledgement that covers their LSNs. */
   readonly refused?: RefusedRows;
   readonly seriesMemory?: SeriesMemory;
+  readonly isCrowded?: boolean;
 }
 
 /**
@@ -156,9 +157,9 @@ export class LogStream {
     this.#changed.wake();
   }
 
-  /** Tells the acceptor about the memory for series. To one of an older version, that acknowledges nothing. */
-  reportMemory(seriesMemory: SeriesMemory): void {
-    this.#ofTables.push({ level: 'object_storage', lsn: 0, seriesMemory });
+  /** Tells the acceptor about the writer's memory. To one of an older version, that acknowledges nothing. */
+  reportMemory(state: Pick<Acknowledgement, 'seriesMemory' | 'isCrowded'>): void {
+    this.#ofTables.push({ level: 'object_storage', lsn: 0, ...state });
     this.#changed.wake();
   }
 

@@ -176,6 +176,7 @@ export class Cutter {
     };
     part.cuts.push(cut);
     this.#context.memory.take(notesBytes(cut));
+    this.#context.crowding.add(taken.bytes);
     cut.ready = (reason ? this.#giveUp(part, cut, taken.rows, reason) : this.#make(cut, taken, isCommitDue))
       .catch((error) => {
         // The stream has ended, or the rows could neither be stored nor set aside. They will be sent again.
@@ -190,6 +191,7 @@ export class Cutter {
         if (!cut.points) cut.received = undefined;
         this.#context.recentBatches.release(taken.rows);
         this.#context.memory.give(taken.bytes);
+        this.#context.crowding.add(-taken.bytes);
       });
     if (reason) taken.points?.release();
   }
