@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { FlightClients } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Selector } from '@signaldb/log-engine/selector';
@@ -24,7 +25,8 @@ export type FetchBatches = (
 ) => Promise<ReadonlyMap<TableFile, RecordBatch>>;
 
 /** Tells the selected lines of a batch from all of them, in keys of caches. */
-export const selectorKey = (selector: Selector | undefined): string => (selector ? JSON.stringify(selector) : '');
+export const selectorKey = (selector: Selector | undefined): string =>
+  selector ? ` of ${hash('sha256', JSON.stringify(selector), 'base64')}` : '';
 
 /** Whether a file is a batch in the memory of another process. */
 export const isRemoteBatch = ({ source }: TableFile): boolean =>

@@ -34,12 +34,12 @@ const copiedBytesMax = 4 << 20;
  * Returns a function that opens the uncommitted rows of some times, each file and batch once for each selector. In a
  * flood, the writers apply the selector, so that other queries don't copy the flood.
  */
-function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantTables) {
+function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantTables, mayNarrow: boolean) {
   const all = tables.get('logs')!.files;
   const isMuch = all.filter(isRemoteBatch).reduce((sum, { bytes }) => sum + bytes, 0) > copiedBytesMax;
   const bySelector = new Map<string, Map<TableFile, Promise<ReadonlyMap<TableFile, readonly LogGroup[]>>>>();
   return async (times: TimeRange, plan: Plan): Promise<LogGroup[]> => {
-    const selector = isMuch ? selectorOf(plan) : [];
+    const selector = isMuch && mayNarrow ? selectorOf(plan) : [];
     const key = JSON.stringify(selector);
     const opened = bySelector.get(key) ?? bySelector.set(key, new Map()).get(key)!;
     const files = all.filter((file) => overlaps(file.times, times));
@@ -85,10 +85,17 @@ async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest
   );
 }
 
-/** The lines in the lazy listings of some tenants. If there are several, each line has its tenant as a label. */
-export function logWindows(context: ScanContext, tenants: readonly TenantTables[]): LogWindows {
+/**
+ * The lines in the lazy listings of some tenants. If there are several, each line has its tenant as a label.
+ * @param isRetry fetches the batches whole, because they may be gone again when a second selector's turn comes
+ */
+export function logWindows(
+  context: ScanContext,
+  tenants: readonly TenantTables[],
+  { isRetry = false } = {},
+): LogWindows {
   const indexes = tenants.map((logs) => new LogIndex(context, logs, { hasTenantLabel: tenants.length > 1 }));
-  const uncommitted = tenants.map((tenant) => uncommittedRows(context, tenant));
+  const uncommitted = tenants.map((tenant) => uncommittedRows(context, tenant, !isRetry));
   const labelled = (group: LogGroup, tenant: string): LogGroup =>
     tenants.length > 1
       ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }

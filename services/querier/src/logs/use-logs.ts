@@ -30,11 +30,13 @@ export function useLogs<T>(
 ): Promise<T> {
   const { times } = options;
   const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times, isLazy: true })) : [];
+  let attempts = 0;
   return scanTables(context, requests, run, async (tenants) => {
     const { outcome, signal, onHalfDone } = run;
     const stats = new Stats();
+    const windows = logWindows(context, tenants, { isRetry: attempts++ > 0 });
     const result = await work({
-      rows: { windows: logWindows(context, tenants), signal, stats, memoryBytesMax: context.queryBytesMax, onHalfDone },
+      rows: { windows, signal, stats, memoryBytesMax: context.queryBytesMax, onHalfDone },
       async sourcesIn(wanted) {
         return (await Promise.all(tenants.map((logs) => new LogIndex(context, logs).sourcesIn(wanted)))).flat();
       },

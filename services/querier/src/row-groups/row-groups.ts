@@ -145,8 +145,10 @@ export class RowGroups {
     files: readonly TableFile[],
     { signal, ...rows }: ReadBatchesOptions,
   ): Promise<ReadonlyMap<TableFile, RecordBatch>> {
+    signal?.throwIfAborted();
     const { origins, caches, fetchBatches } = this.#options;
     if (!fetchBatches && !files.some(isRemoteBatch)) return readBatches(origins.clients, files, { ...rows, signal });
+    const rowsKey = JSON.stringify([rows.columns, rows.traceId]) + selectorKey(rows.selector);
     const missing: TableFile[] = [];
     const fetchMissing = () => fetchBatches?.(missing, rows) ?? readBatches(origins.clients, missing, rows);
     let fetched: ReturnType<FetchBatches> | undefined;
@@ -156,7 +158,7 @@ export class RowGroups {
         fetched ??= Promise.resolve().then(fetchMissing);
         return (await fetched).get(file)!;
       }
-      const key = fileId(file.source) + JSON.stringify(rows);
+      const key = fileId(file.source) + rowsKey;
       return [file, await caches.batches.load(key, copy, ({ data }) => batchBytesMin + data.byteLength)] as const;
     });
     return new Map(await orAborted(Promise.all(entries), signal));
@@ -164,7 +166,8 @@ export class RowGroups {
 
   /** Opens a recent batch. Queries that want other columns of the same rows use the same place in the cache. */
   ofBatch(file: TableFile, batch: RecordBatch, { selector }: ReadBatchesOptions = {}): RowGroup {
-    return rowGroupOfBatch(batch, { cache: this.cache, key: fileId(file.source) + selectorKey(selector) });
+    const key = fileId(file.source) + (batch.numRows < file.rows ? selectorKey(selector) : '');
+    return rowGroupOfBatch(batch, { cache: this.cache, key });
   }
 }
 

@@ -1,5 +1,5 @@
 import { MessageChannel } from 'node:worker_threads';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, expect, it, jest } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { recentBatches } from '@signaldb/protocol';
@@ -65,6 +65,13 @@ it.each([
 ])('tells a thread whether to list the tables again after %s', async (_, error, isGone) => {
   const doGet = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
   expect(await fetcher('thread', doGet)(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
+});
+
+it('fetches no batch for a query that was cancelled, so that no failure is left unhandled', async () => {
+  const doGet = jest.fn();
+  const fetching = fetcher('querier', doGet)(batchesNamed('a'), { signal: AbortSignal.abort('cancelled') });
+  await expect(fetching).rejects.toBe('cancelled');
+  expect(doGet).not.toHaveBeenCalled();
 });
 
 it('keeps the code of an error of the store', async () => {

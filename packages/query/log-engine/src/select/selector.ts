@@ -12,11 +12,16 @@ export type Selector = readonly Pick<Matcher, 'name' | 'operator' | 'value'>[];
 /** Copying so few rows costs less than another range. */
 const gapRowsMax = 64;
 
+/** A text, a list, or a text with up to two wildcards. Other patterns could hold up the writer. */
+const isCheap = ({ operator, value, values }: Matcher): boolean =>
+  !operator.endsWith('~') || values !== undefined || /^[\w/:.-]*(?:[*+][\w/:.-]*){0,2}$/.test(value);
+
 /** Leaves out the level, for which a writer would read the lines, and the tenant, which its rows lack. */
 export const selectorOf = ({ conditions }: Plan): Selector =>
   conditions
     .flatMap((condition) => (condition.type === 'matcher' && condition.isOfSelector ? [condition.matcher] : []))
-    .filter(({ name }) => name !== levelLabel && name !== tenantLabel)
+    .filter(({ name }) => name !== levelLabel && !name.includes(tenantLabel))
+    .filter(isCheap)
     .map(({ name, operator, value }) => ({ name, operator, value }));
 
 /** Returns a function that finds ranges with all matching rows, and with few others. */
