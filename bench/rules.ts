@@ -1,7 +1,8 @@
 // `npm run bench rules -- [--prometheus PATH --series 50000 --rules DIR]`: evaluates the chart's rules while samples
 // arrive, or kube-prometheus' (DIR is its directory `manifests`). SignalDB and Prometheus run side by side, and get the
 // same samples.
-// The CPU time of the rules is that of an interval with them, less that of an interval without them.
+// The CPU time of the rules is that of an interval with them, less that of an interval without them. It is measured
+// after the start, and again after many evaluations in quick succession, as in a server that has run for hours.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -21,6 +22,7 @@ const samplesPerRequest = 2000;
 const pastStepsPerRequest = 20;
 /** The series began a day before the first sample. */
 const ageSeconds = 86_400;
+const quickIntervalMs = 2000;
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -35,6 +37,8 @@ export async function main(args: string[]): Promise<void> {
       past: { type: 'string', default: '120' },
       'warm-up': { type: 'string', default: '1.5' },
       rounds: { type: 'string', default: '3' },
+      /** Evaluations of each rule before the second measurement. */
+      warm: { type: 'string', default: '120' },
     },
   });
   const [intervalMs, past, rounds] = [1000 * Number(values.interval), Number(values.past), Number(values.rounds)];
@@ -75,14 +79,27 @@ export async function main(args: string[]): Promise<void> {
       await pass(intervals);
       const cpuMs = (1000 * (cpuOf(pid).total - cpu)) / intervals;
       const after = await counts();
-      return { ...after, cpuMs, evaluations: after.evaluations - before.evaluations };
+      const growth = (name: keyof typeof after): number => after[name] - before[name];
+      return { cpuMs, evaluations: growth('evaluations'), missed: growth('missed'), failures: growth('failures') };
     });
 
   console.error('evaluating …');
   await load(groups);
   await pass(Number(values['warm-up']));
-  const busy = await measure(rounds);
+  const first = await measure(rounds);
   const results = await forAll(resultsOf);
+  const peaks = evaluators.map(({ pid }) => peakMemoryOf(pid));
+  console.error('warming up …');
+  await load(groups.map((group) => ({ ...group, interval: `${quickIntervalMs / 1000}s` })));
+  await pass((Number(values.warm) * quickIntervalMs) / intervalMs);
+  await load(groups);
+  await pass(Number(values['warm-up']));
+  const warm = await measure(rounds);
+  const busy = first.map((one, i) => ({
+    evaluations: one.evaluations + warm[i]!.evaluations,
+    missed: one.missed + warm[i]!.missed,
+    failures: one.failures + warm[i]!.failures,
+  }));
   // This comes last, because work that is left from writing the past would make the rules seem cheaper.
   console.error('measuring without rules …');
   await load([]);
@@ -98,14 +115,15 @@ export async function main(args: string[]): Promise<void> {
   ];
   printTable([
     row('', (i) => evaluators[i]!.name),
-    row(`evaluations of rules, of ${queries.length * rounds}`, (i) => busy[i]!.evaluations),
+    row(`evaluations of rules, of ${2 * queries.length * rounds}`, (i) => busy[i]!.evaluations),
     row('missed evaluations of groups', (i) => busy[i]!.missed),
     row('failed evaluations', (i) => busy[i]!.failures),
-    row('**CPU ms an interval for the rules**', (i) => figure(busy[i]!.cpuMs - idle[i]!.cpuMs)),
-    row('CPU ms an interval in all', (i) => figure(busy[i]!.cpuMs)),
+    row('CPU ms an interval for the rules, after the start', (i) => figure(first[i]!.cpuMs - idle[i]!.cpuMs)),
+    row('**CPU ms an interval for the rules, warm**', (i) => figure(warm[i]!.cpuMs - idle[i]!.cpuMs)),
+    row('CPU ms an interval in all, warm', (i) => figure(warm[i]!.cpuMs)),
     row('recorded series', (i) => results[i]!.recorded),
     row('pending and firing alerts', (i) => results[i]!.alerts),
-    row('peak memory, MiB', (i) => figure(peakMemoryOf(evaluators[i]!.pid) / 2 ** 20)),
+    row('peak memory, MiB', (i) => figure(peaks[i]! / 2 ** 20)),
   ]);
   for (const [i, { errors }] of results.entries())
     for (const error of errors) console.log(`${evaluators[i]!.name}, ${error}`);

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Cluster, startCluster } from './cluster.ts';
+import { until } from './until.ts';
 
 describe.each([
   ['the main thread', '--querier-engine-threads-max=0'],
@@ -77,7 +78,8 @@ describe.each([
 
   it('find the flood too', async () => {
     expect([await count('{app="flood"}'), await count('{app=~".+"}')]).toEqual([6000, 6306]);
-    if (where === 'the main thread') expect(await copiedBytes()).toBeGreaterThan(6e6);
+    // Scrapes in quick succession share one result.
+    if (where === 'the main thread') await until(async () => (await copiedBytes()) > 6e6, 'a copy of the flood');
   });
 
   async function copiedBytes(): Promise<number> {
