@@ -131,7 +131,12 @@ export interface Timing {
 }
 
 /** Asks each server in turn; SignalDB is the first. If the responses differ, it says so and makes the benchmark fail. */
-export async function askEach(servers: readonly LogServer[], request: LogRequest, range: Range): Promise<Timing[]> {
+export async function askEach(
+  servers: readonly LogServer[],
+  request: LogRequest,
+  range: Range,
+  { compares = true } = {},
+): Promise<Timing[]> {
   const [timings, bodies]: [Timing[], string[]] = [[], []];
   for (const [i, { pid, apiUrl }] of servers.entries()) {
     const url = apiUrl + (i === 0 ? logqlPath : logsqlPath)(request, range);
@@ -141,7 +146,8 @@ export async function askEach(servers: readonly LogServer[], request: LogRequest
     timings.push({ ms: performance.now() - ms, cpuMs: runTimeMsOf(pid) - cpuMs });
     if (!response.ok) throw new Error(`${decodeURIComponent(url)} responds with ${response.status}: ${bodies[i]}`);
   }
-  const difference = bodies[1] === undefined ? undefined : differenceOf(request, bodies[0]!, bodies[1], range);
+  const difference =
+    bodies[1] === undefined || !compares ? undefined : differenceOf(request, bodies[0]!, bodies[1], range);
   if (difference) {
     console.log(`${request.logql}: ${difference}`);
     process.exitCode = 1;

@@ -22,12 +22,15 @@ interface Rounds {
   /** The number of the first one, for `queriesOf`. */
   readonly first: number;
   readonly count: number;
+  /** Rounds before them that aren't timed. They have other pods and steps, so no later query finds their results. */
+  readonly warm: number;
   readonly unit: keyof Timing;
 }
 
 const stepSeconds = 10;
 /** Until then, some queries have no result. */
 const firstSeconds = 70;
+const [warmKinds, warmSeconds] = [10, 31];
 /** VictoriaLogs shows a line about a second after it has acknowledged it. */
 const visibleMs = 2000;
 
@@ -50,6 +53,11 @@ export async function sendAndQuery(servers: readonly LogServer[], load: Load, ro
     while (Atomics.load(progress, 0) < length) if (await Promise.race([hasEnded, pause(100)])) break;
     if (await Promise.race([hasEnded, pause(visibleMs)])) break;
     const range = { start, end: start + length, step: stepSeconds };
+    for (let early = 0; round === 0 && early < rounds.warm; early++) {
+      const queries = queriesOf(rounds.first + rounds.count + (early % warmKinds));
+      const short = { ...range, start: start + (early % warmSeconds), step: 1 + (early % (stepSeconds - 1)) };
+      for (const name of rounds.names) await askEach(servers, queries[name]!, short, { compares: false });
+    }
     for (const [i, name] of rounds.names.entries()) {
       const timings = await askEach(servers, queriesOf(rounds.first + round)[name]!, range);
       times[i]!.push(timings.map((timing) => timing[rounds.unit]));

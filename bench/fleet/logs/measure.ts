@@ -46,6 +46,8 @@ function flagsOf(args: string[]) {
     rounds: text('3'),
     // Rounds of queries during ingest in real time. Their CPU time counts as that of ingest, so measure this with 0.
     during: text('7'),
+    // Rounds before these that aren't timed, as in a server that has run for days.
+    warm: text('0'),
     // Only the queries whose names match this regular expression. The tail's name is `tail`.
     only: text(''),
     // The server's CPU time instead of the client's waiting time, for a busy machine.
@@ -55,7 +57,7 @@ function flagsOf(args: string[]) {
     dir: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args, options });
-  const integerOf = (name: 'minutes' | 'nodes' | 'settle' | 'rounds' | 'during', min: number): number => {
+  const integerOf = (name: 'minutes' | 'nodes' | 'settle' | 'rounds' | 'during' | 'warm', min: number): number => {
     if (Number.isSafeInteger(Number(values[name])) && Number(values[name]) >= min) return Number(values[name]);
     throw flagError(`--${name} must be an integer of at least ${min}, not "${values[name]}"`);
   };
@@ -66,6 +68,7 @@ function flagsOf(args: string[]) {
     settle: integerOf('settle', 0),
     rounds: integerOf('rounds', 1),
     during: integerOf('during', 0),
+    warm: integerOf('warm', 0),
   };
 }
 
@@ -114,7 +117,7 @@ export async function measureLogs(args: string[]): Promise<void> {
 const namesOf = (only: string): string[] => Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
 
 async function ingest(servers: readonly Server[], flags: Flags, start: number, clockBackMs: number): Promise<Stored> {
-  const { minutes, nodes, fast, settle, only, rounds, during, cpu } = flags;
+  const { minutes, nodes, fast, settle, only, rounds, during, warm, cpu } = flags;
   const seconds = 60 * minutes;
   const cpuSince = (before?: number[]) => servers.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   const idle = cpuSince();
@@ -123,7 +126,7 @@ async function ingest(servers: readonly Server[], flags: Flags, start: number, c
   const { requests, lines, table } = await sendAndQuery(
     servers,
     { urls, start, seconds, nodes, isRealTime: !fast, clockBackMs },
-    { names: namesOf(only), first: rounds + 1, count: fast ? 0 : during, unit: cpu ? 'cpuMs' : 'ms' },
+    { names: namesOf(only), first: rounds + 1, count: fast ? 0 : during, warm, unit: cpu ? 'cpuMs' : 'ms' },
   );
   const writing = cpuSince(idle);
   await pause(1000 * settle);
