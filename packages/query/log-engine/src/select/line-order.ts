@@ -43,8 +43,11 @@ export interface Services {
 
 export const readServices = (rows: RowGroup, run: Run): Promise<Services> =>
   cached(rows, 'hashes of services', async () => {
-    const { codes, count, text } = (await readStreamLabel(rows, 'service_name', run.signal))!;
-    const hashes = new Int32Array(count + 1).map((_, code) => hashOfString(text(code)));
+    const { codes, count, text, values } = (await readStreamLabel(rows, 'service_name', run.signal))!;
+    // A batch has a code for each row, so no string is made of its bytes.
+    const hashes = new Int32Array(count + 1).map((_, code) =>
+      values && code > 0 ? fnv1a(values.bytes, values.starts[code]!, values.ends[code]!) : hashOfString(text(code)),
+    );
     return { value: { codes, hashes }, bytes: codes.byteLength + hashes.byteLength };
   });
 
