@@ -143,12 +143,7 @@ export function connectControlPlane(
       save: (checkpoint) => channel.unary(ruleStoreMethods.save, checkpoint),
     },
     documents: {
-      // A control plane of version 0.5 has none.
-      list: (request) =>
-        channel.unary(documentStoreMethods.list, request).catch((error: GrpcError) => {
-          if (error.code !== Status.UNIMPLEMENTED) throw error;
-          return [];
-        }),
+      list: (request) => channel.unary(documentStoreMethods.list, request),
       change: (change) => channel.unary(documentStoreMethods.change, change),
     },
     dashboardLibrary: {

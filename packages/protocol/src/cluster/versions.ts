@@ -5,7 +5,7 @@ import type { Content } from '../message.ts';
 /** The number of tables in one request of `currentVersions`. */
 export const versionedTablesMax = 16;
 
-/** What a querier asks the control plane at the end of a read barrier. Version 0.5 responds with UNIMPLEMENTED. */
+/** What a querier asks the control plane at the end of a read barrier. */
 export const currentVersions = defineAction({
   type: 'current_versions',
   description: "Returns the revision of the cluster's state, and the metadata files of some tables.",

@@ -26,7 +26,7 @@ export const headAction = defineAction({
     usesLastOnly: z.boolean().optional(),
     readsStreams: z.boolean().optional(),
     usedLabels: z.array(z.string()).optional(),
-    /** Whether matchers accept both spellings of `le` and `quantile`. Version 0.5 neither sends nor reads it. */
+    /** Always true. Without it, a writer of version 0.6 matches only one spelling of `le` and `quantile`. */
     joinsSpellings: z.boolean().optional(),
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),

@@ -1,6 +1,5 @@
 import { expect, it } from '@jest/globals';
 import type { CallOptions, FlightClient } from '@signaldb/flight';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { emptyClusterState, type LogCopyPiece, logCopyPiece, type ServiceEntry } from '@signaldb/protocol';
 import { createLogger } from '@signaldb/runtime';
 import { findPieces } from './find-pieces.ts';
@@ -70,7 +69,6 @@ it('those that may have more and can’t be asked are named in the end', async (
     a: new Error('no response'),
     b: 2,
     c: 'unhealthy',
-    d: new GrpcError(Status.UNIMPLEMENTED, '?'),
   } as const;
   expect(await find(others, ['b', 'e', 'own'])).toEqual([2, 'e, a, c can’t be asked now']);
 });

@@ -1,5 +1,4 @@
 import type { FlightClients, Membership } from '@signaldb/cluster';
-import { type GrpcError, Status } from '@signaldb/grpc';
 import { fetchLogCopy } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { FoundPiece, Log, MissingPieces } from '@signaldb/wal';
@@ -41,7 +40,6 @@ export async function* findPieces(o: FindPiecesOptions, missing: MissingPieces):
       for await (const piece of clients.get(location).doAction({ type, body }, { timeoutMs }))
         yield result.parse(piece);
     } catch (err) {
-      if ((err as GrpcError).code === Status.UNIMPLEMENTED) continue; // the acceptor runs a version without copies
       absent.push(serviceId);
       logger.debug({ err, logId: log.id, serviceId }, 'an acceptor could not be asked for its copy of a log');
     }

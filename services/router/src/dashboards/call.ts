@@ -30,12 +30,6 @@ export function notFound(what: string): never {
   throw new GrpcError(Status.NOT_FOUND, `${what} not found`);
 }
 
-/** A control plane of version 0.5 has no documents, so their list is empty. */
-export function noneIfUnimplemented(error: GrpcError): never[] {
-  if (error.code === Status.UNIMPLEMENTED) return [];
-  throw error;
-}
-
 /** Responds with 400, and names the first invalid field. */
 export function checked<S extends z.ZodType>(schema: S, json: unknown): z.output<S> {
   const { data, error } = schema.safeParse(json);

@@ -3,7 +3,7 @@ import { ownersOf } from '@signaldb/access';
 import { documentLimits } from '@signaldb/protocol';
 import { z } from 'zod';
 import { reject } from '../http/params.ts';
-import { bodyOf, type Call, noneIfUnimplemented, notFound } from './call.ts';
+import { bodyOf, type Call, notFound } from './call.ts';
 import { changedOwner, checkOwners } from './owners.ts';
 
 const [kind, version] = ['search', 1];
@@ -19,7 +19,7 @@ type SavedSearch = z.output<typeof content> & { readonly uid: string; readonly o
 /** Sorted by name. A search may quote rows, so an account with selectors doesn't get those of other teams. */
 export async function listSearches({ documents, tenant, account }: Call): Promise<{ searches: SavedSearch[] }> {
   const teams = ownersOf(account, tenant);
-  const stored = await documents.list({ tenant, kind }).catch(noneIfUnimplemented);
+  const stored = await documents.list({ tenant, kind });
   const searches = stored
     .filter(({ owner }) => !owner || teams.length === 0 || teams.includes(owner))
     .flatMap(({ id, owner, json }) => {

@@ -1,7 +1,6 @@
 // Makes every service delete its copies of rows that were erased from their table.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlightClient } from '@signaldb/flight';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { callAction } from '@signaldb/protocol';
 import { type PurgeRequest, purgeAction, type TrimmedLog, trimAction } from '@signaldb/protocol/admin-actions';
 
@@ -72,6 +71,5 @@ function keptRecords(responses: ReadonlyMap<PurgedService, TrimmedLog>): string[
 }
 
 function failureOf({ role, serviceId }: PurgedService, error: unknown): string {
-  const isOlder = error instanceof GrpcError && error.code === Status.UNIMPLEMENTED;
-  return `the disk of the ${role} ${serviceId}: ${isOlder ? 'upgrade it' : (error as Error).message}`;
+  return `the disk of the ${role} ${serviceId}: ${(error as Error).message}`;
 }

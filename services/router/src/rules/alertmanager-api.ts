@@ -71,10 +71,8 @@ async function askRunner(asked: SilenceRequest, reply: FastifyReply, options: Ru
     try {
       return joined(await callAction(options.cluster.clients.get(location), manageSilences, asked, limits));
     } catch (error) {
-      const { code } = error as GrpcError;
-      if (code === Status.UNAVAILABLE) failure = error as GrpcError;
-      else if (code !== Status.UNIMPLEMENTED) throw error;
-      else failure = new GrpcError(Status.UNAVAILABLE, 'the runner has an earlier version; upgrade it');
+      if ((error as GrpcError).code !== Status.UNAVAILABLE) throw error;
+      failure = error as GrpcError;
     }
   }
   throw failure;

@@ -1,5 +1,3 @@
-// Keeps a tenant's watermarks current by asking all acceptors what has arrived.
-import { type GrpcError, Status } from '@signaldb/grpc';
 import type { RecentArrivals, ServiceEntry } from '@signaldb/protocol';
 import { type ArrivalReport, observeEveryMs, type TenantWatermarks } from '@signaldb/rules';
 import type { RulesHost } from './rules-host.ts';
@@ -19,9 +17,6 @@ function reportOf({ uptimeMs, keptMs, arrivals, names, shed = [] }: RecentArriva
     shed: shed.map(([signal, ageMs]) => ({ signal, atMs: nowMs - ageMs })),
   };
 }
-
-/** An acceptor of release 0.5 takes writes, but can't say from whom. */
-const unknownArrivals: ArrivalReport = { startedMs: 0, keptSinceMs: Infinity, arrivals: [] };
 
 /** All groups of a tenant share its requests. */
 export class WatermarkPoller {
@@ -67,7 +62,6 @@ export class WatermarkPoller {
       this.#cursors.set(serviceId, recent.cursor);
       return [reportOf(recent, clock.now())];
     } catch (err) {
-      if ((err as GrpcError).code === Status.UNIMPLEMENTED) return [unknownArrivals];
       logger.debug({ err, acceptor: serviceId }, 'cannot ask an acceptor what has arrived');
       return [];
     }

@@ -4,7 +4,6 @@ import type { CallContext } from '@signaldb/flight';
 import { metricTables } from '@signaldb/metric-engine';
 import { createSeriesMatcher, encodeHeadParts, type Generation, readHead } from '@signaldb/metric-engine/head';
 import type { HeadQuery, HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
-import { createMatcher } from '@signaldb/query-kit/patterns';
 import { policyOf } from '@signaldb/query-kit/policy';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import { Task } from '@signaldb/runtime/scheduler';
@@ -69,11 +68,9 @@ export function listCommitted(heads: Heads, request: HotFilesRequest): HotFilesA
  */
 export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: CallContext): AsyncGenerator<Uint8Array> {
   const { tenant, generations, matchers, resourceLabels, rule, startMs = -Infinity, endMs = Infinity, ...rest } = query;
-  const create = query.joinsSpellings ? createSeriesMatcher : createMatcher;
   const request = {
     ...{ ...rest, startMs, endMs },
-    hasLiteralBounds: !query.joinsSpellings,
-    matchers: matchers.map(([name, operator, value]) => create(name, operator, value)),
+    matchers: matchers.map(([name, operator, value]) => createSeriesMatcher(name, operator, value)),
     policy: policyOf(query.selectors),
     resourceLabels: resourceLabels && new Set(resourceLabels),
   };

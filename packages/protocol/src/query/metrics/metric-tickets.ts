@@ -42,7 +42,7 @@ export const metricTickets = {
     isRepeated: z.boolean().optional(),
     /** Whether selectors that don't name `signaldb_team` leave out the series that teams' rules have recorded. */
     hidesTeams: z.boolean().optional(),
-    /** Whether an instant query that is only a selector returns its samples' own times. Version 0.5 ignores it. */
+    /** Whether an instant query that is only a selector returns its samples' own times. */
     keepsSampleTimes: z.boolean().optional(),
     /** A random id. The query may lack what was acknowledged after the first query with this id began. */
     view: z.string().max(64).optional(),

@@ -226,7 +226,7 @@ export function* cachedIds(labels: LabelIndex, request: HeadRequest): Generator<
   if (named === undefined) return yield* new MatchingSeries(labels, request).ids();
   const { matchers, replicaLabels, policy } = request;
   const tests = matchers.map(({ name, operator, value }) => [name, operator, value, isPromoted(request, name)]);
-  const key = JSON.stringify([labels.serial, tests, replicaLabels, policy?.key, request.hasLiteralBounds]);
+  const key = JSON.stringify([labels.serial, tests, replicaLabels, policy?.key]);
   const known = matched.get(key);
   if (known?.named === named) return known.ids;
   const ids = (yield* new MatchingSeries(labels, request).ids()).slice();

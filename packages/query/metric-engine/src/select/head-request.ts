@@ -24,8 +24,6 @@ export interface HeadRequest extends Times, LabelRules {
   readonly usesLastOnly?: boolean | undefined;
   /** Whether samples may be returned as `HeadStreams`. Otherwise they are returned as row groups. */
   readonly readsStreams?: boolean | undefined;
-  /** Whether the matchers accept only one spelling of a bound, as a querier of version 0.5 expects. */
-  readonly hasLiteralBounds?: boolean;
   readonly label?: string | undefined;
 }
 
