@@ -36,8 +36,8 @@ it.each<[string, PurgedService[]]>([
   ['the write-ahead log of acceptor-a: it has uncommitted rows', [acceptor('a', { a: 10 })]],
   ['the copy of the write-ahead log a at acceptor-b', [acceptor('a', { a: 11 }), acceptor('b', { b: 11, a: 3 })]],
   ['the copy of the write-ahead log gone at acceptor-a', [acceptor('a', { a: 11, gone: 99 })]],
-  ['the disk of the acceptor old: upgrade it', [service('old', 'acceptor')]],
-  ['the disk of the querier old: upgrade it', [service('old', 'querier'), service('other', 'runner')]],
+  ['the disk of the acceptor old: UNIMPLEMENTED', [service('old', 'acceptor')]],
+  ['the disk of the querier old: UNIMPLEMENTED', [service('old', 'querier'), service('other', 'runner')]],
 ])('names %s', async (place, services) => {
   expect(await purge(services, 0)).toEqual([expect.stringContaining(place)]);
 });
