@@ -7,6 +7,6 @@ import { signalSideFiles } from './signal-side-files.ts';
 
 keepThreadSmall(dropUnusedInts);
 // A surge is held back while the encoder is behind, so it gets the cores that others leave.
-lowerThreadPriority('encoder');
+lowerThreadPriority();
 serveEncoder(signalSideFiles);
 parentPort!.on('message', () => setImmediate(() => void tidyBetweenTasks()));

@@ -9,6 +9,6 @@ import { jobs } from './jobs.ts';
 const withFlush = (job: (request: never) => Promise<unknown>) => (request: never) =>
   job(request).finally(flushCompileCache);
 
-lowerThreadPriority();
+lowerThreadPriority('maintenance');
 keepThreadSmall(dropUnusedInts);
 serveThread(Object.fromEntries(Object.entries(jobs).map(([name, job]) => [name, withFlush(job)])));
