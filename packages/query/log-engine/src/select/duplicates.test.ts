@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, jest, test } from '@jest/globals';
 import { openRowGroups } from '@signaldb/columns';
+import { PairIndex } from '@signaldb/hash';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { bytesReader } from '@signaldb/parquet';
@@ -193,4 +194,31 @@ test.each([
   const groups = [stored!, ...(await storeRequests([request], 'batch', [1]))];
   expect(await metric(groups, 'sum(count_over_time({app="shop"} | detected_level!="info" [2m]))')).toEqual(['41']);
   expect(new Set(read.mock.calls.flatMap(([paths]) => paths))).toEqual(new Set(columns));
+});
+
+describe.each([
+  ['many pods', (request: number) => `p${request}`, (_: number, line: number) => `line ${line}`],
+  ['one pod', () => 'p', (request: number, line: number) => `line ${request} ${line}`],
+])('a flood from %s whose lines have the same times', (_, podOf, lineOf) => {
+  const [requests, lines] = [60, 50];
+  const floodOf = (request: number): Stream[] => [
+    {
+      labels: { app: 'shop', pod: podOf(request) },
+      entries: Array.from({ length: lines }, (_, i) => [epochNs + BigInt(1 + (i % 2)) * second, lineOf(request, i)]),
+    },
+  ];
+
+  test.each(['batch', 'file', 'summarized'] as const)('is not compared pair by pair in the form %s', async (form) => {
+    const sent = [...Array(requests).keys(), 3, 57].map(floodOf);
+    const groups = (await Promise.all(sent.map((request, i) => storeRequests([request], form, [i])))).flat();
+    const classify = jest.spyOn(PairIndex.prototype, 'numberOf');
+    try {
+      expect(await metric(groups, 'sum(count_over_time({app="shop"} |= "line" [2m]))')).toEqual([
+        `${requests * lines}`,
+      ]);
+      expect(classify.mock.calls.length).toBeLessThan(20 * requests * lines);
+    } finally {
+      classify.mockRestore();
+    }
+  });
 });

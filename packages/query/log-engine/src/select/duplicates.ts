@@ -7,13 +7,14 @@
 
 import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
-import { hashBytes, PairIndex } from '@signaldb/hash';
+import { PairIndex } from '@signaldb/hash';
 import { namesInFilter } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
+import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
-import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
-import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
+import { cached, readLines, readRowLabels, readStreams } from '../labels/index.ts';
+import { compareOrders, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
 import type { LogSummary } from './log-summary.ts';
 import type { Plan } from './plan.ts';
@@ -28,7 +29,17 @@ import {
   selectStreams,
   streamsWithin,
 } from './streams/summarized-streams.ts';
-import { joinKeys, type Outline, readKeys } from './time-keys.ts';
+import {
+  joinKeys,
+  type KeyKind,
+  keyKinds,
+  lineKeys,
+  type Outline,
+  type ReadKeys,
+  readKeys,
+  streamKeys,
+  timeKeys,
+} from './time-keys.ts';
 import { rowsWithin } from './times.ts';
 
 /** Rows that may have an equal row, with the class of each. */
@@ -46,6 +57,8 @@ interface Side {
 
 /** Groups are visited in the order of time, and each needs the streams of its neighbours. */
 const selectionsMax = 256;
+/** Once a group's rows have been candidates this often, a finer kind of key costs less than to go on. */
+const repeatsPerKind = 2;
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
@@ -58,7 +71,11 @@ export class Duplicates {
   readonly #run: Run;
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
-  readonly #reading = new Map<LogGroup, ReturnType<typeof readKeys>>();
+  readonly #reading = new Map(keyKinds.map((kind) => [kind, new Map<LogGroup, ReturnType<typeof readKeys>>()]));
+  /** How often each group's rows have been candidates, on average. */
+  readonly #repeats = new WeakMap<LogGroup, number>();
+  /** Searches join one at a time, so that each sees the repeats of those before it. */
+  readonly #joins = new Semaphore();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
@@ -152,40 +169,67 @@ export class Duplicates {
   }
 
   /** If much of a group is searched, the keys of all selected rows are read, because its neighbours need them too. */
-  async #keysOf({ group, selection, streams }: Side): ReturnType<typeof readKeys> {
+  async #keysOf({ group, selection, streams }: Side, kind: KeyKind): ReturnType<typeof readKeys> {
+    if (this.#kindFor([group]) !== 'service') return this.#readKeys(group, kind);
     const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
     const { rows } = group.rows;
-    if (!ranges) return this.#readKeys(group);
+    if (!ranges) return this.#readKeys(group, kind);
     const isMuch = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > rows / 2;
     // Selecting rows by their level would read their lines, which a count takes from the summary.
-    if (isMuch && !selection!.rest.flatMap(namesInFilter).includes('detected_level')) return this.#readKeys(group);
+    if (isMuch && !selection!.rest.flatMap(namesInFilter).includes('detected_level'))
+      return this.#readKeys(group, kind);
     const minUs = streams.reduce((least, times) => Math.min(least, times.minUs), Infinity);
     const maxUs = streams.reduce((greatest, times) => Math.max(greatest, times.maxUs), 0);
     const range = { min: BigInt(minUs) * 1000n, max: BigInt(maxUs) * 1000n + 999n };
     const parts: Part[] = [];
     for (const part of partsIn({ slice: group.rows, first: 0, rows: firstRows(rows) }, ranges))
       parts.push(...narrowed({ ...part, rows: rowsWithin(await this.#run.timesOf(part.slice), part.rows, range) }));
-    return readKeys(group, parts, this.#run);
+    return readKeys(group, parts, kind, this.#run);
+  }
+
+  /** In a flood with coarse times, every row shares its service and time with a row of each neighbour. */
+  #kindFor(groups: readonly LogGroup[]): KeyKind {
+    const repeats = groups.reduce((most, group) => Math.max(most, this.#repeats.get(group) ?? 0), 0);
+    return keyKinds[Math.min(keyKinds.length - 1, Math.floor(repeats / repeatsPerKind))]!;
+  }
+
+  /** The keys of each side, and its rows that share one with another row of the first. */
+  async #join(sides: readonly Side[], isDistinct: boolean): Promise<{ keys: Int32Array[]; found: Rows[] }> {
+    const all = sides.map(({ group }) => group);
+    const kind = this.#kindFor(all);
+    const read = await Promise.all(sides.map((side) => this.#keysOf(side, kind)));
+    const joined = await this.#joins.run(async () => {
+      await this.#run.pause();
+      if (kind !== this.#kindFor(all)) return undefined;
+      const [own, ...outlines] = read.map(({ outline }) => outline);
+      const keys = read.map((each) => each.keys);
+      const blocks = own!.blocks.filter((block) => !isDistinct || outlines.some((outline) => outline.meets(block)));
+      const found = await joinKeys(
+        { keys: keys[0]!, blocks },
+        outlines.map(({ blocks }, i) => ({ keys: keys[i + 1]!, blocks: blocks.filter((block) => own!.meets(block)) })),
+        isDistinct,
+        this.#run,
+      );
+      for (const [i, group] of all.entries())
+        this.#repeats.set(group, (this.#repeats.get(group) ?? 0) + found[i]!.length / Math.max(1, group.rows.rows));
+      return { keys, found };
+    });
+    return joined ?? this.#join(sides, isDistinct);
   }
 
   /** The duplicates of the first group. */
   async #find(sides: readonly Side[], isDistinct: boolean): Promise<Rows> {
     const all = sides.map(({ group }) => group);
     const group = all[0]!;
-    const read = await Promise.all(sides.map((side) => this.#keysOf(side)));
-    const [own, ...outlines] = read.map(({ outline }) => outline);
-    const keys = read.map((each) => each.keys);
-    const blocks = own!.blocks.filter((block) => !isDistinct || outlines.some((outline) => outline.meets(block)));
-    const found = joinKeys(
-      { keys: keys[0]!, blocks },
-      outlines.map(({ blocks }, i) => ({ keys: keys[i + 1]!, blocks: blocks.filter((block) => own!.meets(block)) })),
-      isDistinct,
-    );
+    const { keys, found } = await this.#join(sides, isDistinct);
     if (isDistinct && found.slice(1).every(({ length }) => length === 0)) return noRows;
-    let candidates: Candidates[] = found.flatMap((rows, i) => {
+    let candidates: Candidates[] = [];
+    for (const [i, rows] of found.entries()) {
+      if (rows.length === 0) continue;
       const classes = new Int32Array(rows.length).map((_, at) => keys[i]![rows[at]!]!);
-      return inPages({ group: all[i]!, slice: all[i]!.rows, first: 0, rows, classes });
-    });
+      candidates.push(...inPages({ group: all[i]!, slice: all[i]!.rows, first: 0, rows, classes }));
+      await this.#run.pause();
+    }
     for (const keysOf of [timeKeys, streamKeys, lineKeys])
       candidates = await refine(candidates, group, keysOf, this.#run);
     return duplicatesAmong(candidates, group, this.#run);
@@ -194,25 +238,26 @@ export class Duplicates {
   /** An outline is small, so it stays in the cache longer than the keys. */
   #outlineOf(group: LogGroup): Promise<Outline> {
     return cached(group.rows, `outline ${this.#selection} ${group.policy?.key}`, async () => {
-      const { outline } = await this.#readKeys(group);
+      const { outline } = await this.#readKeys(group, 'service');
       return { value: outline, bytes: entryBytes + outline.bytes };
     });
   }
 
   /** The searches of neighbouring groups run concurrently, and share this. */
-  #readKeys(group: LogGroup): ReturnType<typeof readKeys> {
+  #readKeys(group: LogGroup, kind: KeyKind): ReturnType<typeof readKeys> {
     const read = async () => {
-      const value = await readKeys(group, (await matchingParts(group, this.#plan, this.#run)) ?? [], this.#run);
+      const value = await readKeys(group, (await matchingParts(group, this.#plan, this.#run)) ?? [], kind, this.#run);
       return { value, bytes: entryBytes + value.keys.byteLength };
     };
-    if (!this.#reading.has(group))
-      this.#reading.set(
+    const reading = this.#reading.get(kind)!;
+    if (!reading.has(group))
+      reading.set(
         group,
-        cached(group.rows, `keys ${this.#selection} ${group.policy?.key}`, read).finally(() =>
-          this.#reading.delete(group),
+        cached(group.rows, `keys of ${kind} ${this.#selection} ${group.policy?.key}`, read).finally(() =>
+          reading.delete(group),
         ),
       );
-    return this.#reading.get(group)!;
+    return reading.get(group)!;
   }
 }
 
@@ -240,27 +285,6 @@ function inPages({ group, classes, ...part }: Candidates): Candidates[] {
   });
 }
 
-/** Reads a number for each row of a part that is the same for equal rows. */
-type ReadKeys = (part: Part, run: Run) => Promise<(row: number) => number>;
-
-const timeKeys: ReadKeys = async ({ slice }, run) => {
-  const { codes, words } = await run.timesOf(slice);
-  return (row) => words[2 * codes[row]!]!;
-};
-
-const streamKeys: ReadKeys = async ({ slice }, run) => {
-  const { codes, labels } = await readStreams(slice, run.signal);
-  const hashes = labels.map((stream) => hashOfString(streamKey(stream)));
-  return (row) => hashes[codes[row]!]!;
-};
-
-const lineKeys: ReadKeys = async ({ slice }, run) => {
-  const { codes, values } = await readLines(slice, run.signal);
-  const { bytes, starts, ends } = values;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  return (row) => hashBytes(view, starts[codes[row]!]!, ends[codes[row]!]! - starts[codes[row]!]!, 0);
-};
-
 /** Divides the classes by a key. Keeps those that have several rows, at least one of which is in `group`. */
 async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadKeys, run: Run): Promise<Candidates[]> {
   const pairs = new PairIndex();
@@ -277,13 +301,13 @@ async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadK
       if (part.group === group) isInGroup[number] = 1;
     }
   const isKept = (number: number) => sizes[number]! > 1 && isInGroup[number] === 1;
-  return all.flatMap((part) =>
-    inPages({
-      ...part,
-      rows: part.rows.filter((_, i) => isKept(part.classes[i]!)),
-      classes: part.classes.filter(isKept),
-    }),
-  );
+  const kept: Candidates[] = [];
+  for (const part of all) {
+    const rows = part.rows.filter((_, i) => isKept(part.classes[i]!));
+    kept.push(...inPages({ ...part, rows, classes: part.classes.filter(isKept) }));
+    await run.pause();
+  }
+  return kept;
 }
 
 /** Compares the remaining rows exactly. An agent that reads a file again observes its lines at another time. */

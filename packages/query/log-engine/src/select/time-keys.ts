@@ -1,10 +1,41 @@
 // The first step of the search for duplicates: a hash join on a row's service and time, which equal lines share wherever
 // they are stored. Different pairs may get the same key, which only makes more rows candidates.
+import { hashBytes } from '@signaldb/hash';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import { readServices, type Services } from './line-order.ts';
+import { readLines, readStreams, streamKey } from '../labels/index.ts';
+import { hashOfString, readServices, type Services } from './line-order.ts';
 import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import type { Times } from './times.ts';
+
+/** What a key has besides the time. Each costs more to read than the one before. A stream then stands for the service. */
+export const keyKinds = ['service', 'stream', 'stream and line'] as const;
+export type KeyKind = (typeof keyKinds)[number];
+
+/** Reads a number for each row of a part that is the same for equal rows. */
+export type ReadKeys = (part: Part, run: Run) => Promise<(row: number) => number>;
+
+export const timeKeys: ReadKeys = async ({ slice }, run) => {
+  const { codes, words } = await run.timesOf(slice);
+  return (row) => words[2 * codes[row]!]!;
+};
+
+async function hashStreams(slice: Part['slice'], run: Run): Promise<Services> {
+  const { codes, labels } = await readStreams(slice, run.signal);
+  return { codes, hashes: Int32Array.from(labels, (stream) => hashOfString(streamKey(stream))) };
+}
+
+export const streamKeys: ReadKeys = async ({ slice }, run) => {
+  const { codes, hashes } = await hashStreams(slice, run);
+  return (row) => hashes[codes[row]!]!;
+};
+
+export const lineKeys: ReadKeys = async ({ slice }, run) => {
+  const { codes, values } = await readLines(slice, run.signal);
+  const { bytes, starts, ends } = values;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  return (row) => hashBytes(view, starts[codes[row]!]!, ends[codes[row]!]! - starts[codes[row]!]!, 0);
+};
 
 /** Rounding may make two times equal, but never reverses them. */
 interface Bounds {
@@ -68,17 +99,24 @@ export type Keys = Int32Array;
 export async function readKeys(
   { rows, times: { min, max } }: { readonly rows: { readonly rows: number }; readonly times: BoundedRange },
   parts: readonly Part[],
+  kind: KeyKind,
   run: Run,
 ): Promise<{ keys: Keys; outline: Outline }> {
+  const readSources = kind === 'service' ? readServices : hashStreams;
   const keys = new Int32Array(parts.length > 0 ? rows.rows : 0);
   const blocks: Block[] = [];
   for (const part of parts) {
-    const [times, services] = await Promise.all([run.timesOf(part.slice), readServices(part.slice, run)]);
+    const [times, services] = await Promise.all([run.timesOf(part.slice), readSources(part.slice, run)]);
     const gap = Number(max - min) * gapShare;
     for (let i = 0; i < part.rows.length; ) i = addBlock(blocks, keys, part, i, times, services, gap);
+    if (kind === 'stream and line') addToKeys(keys, part, await lineKeys(part, run));
     await run.pause();
   }
   return { keys, outline: new Outline(blocks) };
+}
+
+function addToKeys(keys: Keys, { first, rows }: Part, keyOf: (row: number) => number): void {
+  for (const row of rows) keys[first + row] = Math.imul(keys[first + row]! ^ keyOf(row), 0x9e3779b1) || 1;
 }
 
 /** Adds a block of rows from a position on, and their keys. Returns the position after them. */
@@ -168,15 +206,29 @@ const bitsPerKey = 32;
  * The rows of a group, and of each other one, that may have the key of another row of the group.
  * @param isDistinct whether two rows of the group itself may be ignored if they have one key
  */
-export function joinKeys(own: KeyedRows, others: readonly KeyedRows[], isDistinct: boolean): Rows[] {
+export async function joinKeys(
+  own: KeyedRows,
+  others: readonly KeyedRows[],
+  isDistinct: boolean,
+  run: Run,
+): Promise<Rows[]> {
   const rows = own.blocks.reduce((sum, { from, to }) => sum + to - from, 0);
   const [ofOwn, suspects] = [new KeyFilter(rows, 1), new KeyFilter(rows, 0x85ebca6b)];
   const repeated: number[] = [];
   for (const block of own.blocks) ofOwn.addAll(own.keys, block, repeated);
   if (!isDistinct) for (const key of repeated) suspects.add(key);
-  const ofOthers = others.map((other) => ofOwn.rowsOf(other));
-  for (const [i, found] of ofOthers.entries()) for (const row of found) suspects.add(others[i]!.keys[row]!);
-  const candidates = suspects.rowsOf(own);
-  const exact = new Set(Array.from(candidates, (row) => own.keys[row]!));
-  return [candidates, ...ofOthers.map((found, i) => found.filter((row) => exact.has(others[i]!.keys[row]!)))];
+  const ofOthers: Rows[] = [];
+  for (const other of others) {
+    ofOthers.push(ofOwn.rowsOf(other));
+    for (const row of ofOthers.at(-1)!) suspects.add(other.keys[row]!);
+    if (other.blocks.length > 0) await run.pause();
+  }
+  const found = [suspects.rowsOf(own)];
+  const exact = new Set<number>();
+  for (const row of found[0]!) exact.add(own.keys[row]!);
+  for (const [i, { keys }] of others.entries()) {
+    if (ofOthers[i]!.length > 0) await run.pause();
+    found.push(ofOthers[i]!.filter((row) => exact.has(keys[row]!)));
+  }
+  return found;
 }
