@@ -17,6 +17,7 @@ import { buildLogSummary } from '../summary/build-summary.ts';
 import { storeRequests } from '../testing/store-lines.ts';
 import { type LogGroup, logGroup } from './log-group.ts';
 import { logSummaries } from './log-summary.ts';
+import { Run } from './run.ts';
 
 const second = 1_000_000_000n;
 const epochNs = 1_767_225_600n * second;
@@ -221,4 +222,16 @@ describe.each([
       classify.mockRestore();
     }
   });
+});
+
+test('a file is not read again for each of many batches that share one of its streams', async () => {
+  const pods = Array.from({ length: 100 }, (_, i) => `p${i}`);
+  const [stored] = await storeRequests([pods.flatMap((pod) => requestOf(`a1@${pod} a5@${pod}`))], 'summarized', [0]);
+  const sent = [...pods.map((pod, i) => `b${2 + (i % 3)}@${pod}`), 'a5@p99'];
+  const batches = await Promise.all(sent.map((line, i) => storeRequests([requestOf(line)], 'batch', [i + 1])));
+  const timesOf = jest.spyOn(Run.prototype, 'timesOf');
+  expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['300']);
+  const ofFile = timesOf.mock.calls.filter(([{ rows }]) => rows > 1);
+  timesOf.mockRestore();
+  expect(ofFile.length).toBeLessThan(50);
 });

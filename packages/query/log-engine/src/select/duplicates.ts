@@ -59,6 +59,8 @@ interface Side {
 const selectionsMax = 256;
 /** Once a group's rows have been candidates this often, a finer kind of key costs less than to go on. */
 const repeatsPerKind = 2;
+/** Any keys of a group cost at least this share of all of them, because their array has an element for each row. */
+const shareMin = 1 / 32;
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
@@ -74,6 +76,8 @@ export class Duplicates {
   readonly #reading = new Map(keyKinds.map((kind) => [kind, new Map<LogGroup, ReturnType<typeof readKeys>>()]));
   /** How often each group's rows have been candidates, on average. */
   readonly #repeats = new WeakMap<LogGroup, number>();
+  /** The share of each group's rows whose keys were read for single searches. */
+  readonly #sharesRead = new WeakMap<LogGroup, number>();
   /** Searches join one at a time, so that each sees the repeats of those before it. */
   readonly #joins = new Semaphore();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
@@ -168,16 +172,18 @@ export class Duplicates {
     });
   }
 
-  /** If much of a group is searched, the keys of all selected rows are read, because its neighbours need them too. */
+  /** Once much of a group has been searched, the keys of all selected rows are read, and its neighbours share them. */
   async #keysOf({ group, selection, streams }: Side, kind: KeyKind): ReturnType<typeof readKeys> {
     if (this.#kindFor([group]) !== 'service') return this.#readKeys(group, kind);
     const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
     const { rows } = group.rows;
     if (!ranges) return this.#readKeys(group, kind);
-    const isMuch = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > rows / 2;
+    const share = ranges.reduce((sum, { from, to }) => sum + to - from, 0) / rows;
+    const shares = (this.#sharesRead.get(group) ?? 0) + Math.max(share, shareMin);
+    this.#sharesRead.set(group, shares);
     // Selecting rows by their level would read their lines, which a count takes from the summary.
-    if (isMuch && !selection!.rest.flatMap(namesInFilter).includes('detected_level'))
-      return this.#readKeys(group, kind);
+    const sharesMax = selection!.rest.flatMap(namesInFilter).includes('detected_level') ? 4 : 1 / 2;
+    if (shares > sharesMax) return this.#readKeys(group, kind);
     const minUs = streams.reduce((least, times) => Math.min(least, times.minUs), Infinity);
     const maxUs = streams.reduce((greatest, times) => Math.max(greatest, times.maxUs), 0);
     const range = { min: BigInt(minUs) * 1000n, max: BigInt(maxUs) * 1000n + 999n };
