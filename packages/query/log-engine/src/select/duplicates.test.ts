@@ -225,10 +225,12 @@ describe.each([
 });
 
 test('a file is not read again for each of many batches that share one of its streams', async () => {
-  const pods = Array.from({ length: 100 }, (_, i) => `p${i}`);
-  const [stored] = await storeRequests([pods.flatMap((pod) => requestOf(`a1@${pod} a5@${pod}`))], 'summarized', [0]);
-  const sent = [...pods.map((pod, i) => `b${2 + (i % 3)}@${pod}`), 'a5@p99'];
-  const batches = await Promise.all(sent.map((line, i) => storeRequests([requestOf(line)], 'batch', [i + 1])));
+  const of = (service: number, lines: string) =>
+    requestOf(lines).map((stream) => ({ ...stream, labels: { app: 'shop', service_name: `s${service}` } }));
+  const services = [...Array(100).keys()];
+  const [stored] = await storeRequests([services.flatMap((service) => of(service, 'a1 a5'))], 'summarized', [0]);
+  const sent = [...services.map((service) => of(service, 'b3')), of(99, 'a5')];
+  const batches = await Promise.all(sent.map((request, i) => storeRequests([request], 'batch', [i + 1])));
   const timesOf = jest.spyOn(Run.prototype, 'timesOf');
   expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['300']);
   const ofFile = timesOf.mock.calls.filter(([{ rows }]) => rows > 1);

@@ -11,7 +11,6 @@ import { PairIndex } from '@signaldb/hash';
 import { namesInFilter } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
-import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { cached, readLines, readRowLabels, readStreams } from '../labels/index.ts';
 import { compareOrders, type LineOrder, readOrders } from './line-order.ts';
@@ -78,8 +77,6 @@ export class Duplicates {
   readonly #repeats = new WeakMap<LogGroup, number>();
   /** The share of each group's rows whose keys were read for single searches. */
   readonly #sharesRead = new WeakMap<LogGroup, number>();
-  /** Searches join one at a time, so that each sees the repeats of those before it. */
-  readonly #joins = new Semaphore();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
@@ -188,7 +185,9 @@ export class Duplicates {
     const maxUs = streams.reduce((greatest, times) => Math.max(greatest, times.maxUs), 0);
     const range = { min: BigInt(minUs) * 1000n, max: BigInt(maxUs) * 1000n + 999n };
     const parts: Part[] = [];
-    for (const part of partsIn({ slice: group.rows, first: 0, rows: firstRows(rows) }, ranges))
+    for (const part of await this.#run.inTurn(() =>
+      partsIn({ slice: group.rows, first: 0, rows: firstRows(rows) }, ranges),
+    ))
       parts.push(...narrowed({ ...part, rows: rowsWithin(await this.#run.timesOf(part.slice), part.rows, range) }));
     return readKeys(group, parts, kind, this.#run);
   }
@@ -204,8 +203,8 @@ export class Duplicates {
     const all = sides.map(({ group }) => group);
     const kind = this.#kindFor(all);
     const read = await Promise.all(sides.map((side) => this.#keysOf(side, kind)));
-    const joined = await this.#joins.run(async () => {
-      await this.#run.pause();
+    const joined = await this.#run.inTurn(async () => {
+      // The searches before this one may have found a flood.
       if (kind !== this.#kindFor(all)) return undefined;
       const [own, ...outlines] = read.map(({ outline }) => outline);
       const keys = read.map((each) => each.keys);
@@ -297,8 +296,9 @@ async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadK
   for (const part of all) {
     const keyOf = await keysOf(part, run);
     const { rows, classes } = part;
-    for (let i = 0; i < rows.length; i++) classes[i] = pairs.numberOf(classes[i]!, keyOf(rows[i]!));
-    await run.pause();
+    await run.inTurn(() => {
+      for (let i = 0; i < rows.length; i++) classes[i] = pairs.numberOf(classes[i]!, keyOf(rows[i]!));
+    });
   }
   const [sizes, isInGroup] = [new Uint32Array(pairs.size), new Uint8Array(pairs.size)];
   for (const part of all)

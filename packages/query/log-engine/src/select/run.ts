@@ -2,6 +2,7 @@ import type { RowGroup } from '@signaldb/columns';
 import { type Task, taskOf } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { type BoundedRange, intersection, isWithin, overlaps } from '@signaldb/query-kit/time';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type LogGroup, type RunOptions, Stats, type WindowRequest } from './log-group.ts';
 import { Progress } from './progress.ts';
 import { readTimes, type Times } from './times.ts';
@@ -21,6 +22,7 @@ export class Run {
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #windows: RunOptions['windows'];
   readonly #slice: Task;
+  readonly #turns = new Semaphore();
   /** Reads ahead may outlast their window, so its groups keep their numbers. */
   readonly #numbers = new WeakMap<LogGroup, number>();
   /** The bounds of each group's times, rounded. */
@@ -98,6 +100,14 @@ export class Run {
   pause(): Promise<void> {
     this.signal?.throwIfAborted();
     return this.#slice.pause();
+  }
+
+  /**
+   * Runs a step of one of many concurrent reads, after a pause. With `pause` alone, each of them would take a step in
+   * every slice. A step must not wait for I/O or call this.
+   */
+  inTurn<T>(step: () => T | Promise<T>): Promise<T> {
+    return this.#turns.run(() => this.pause().then(step));
   }
 
   /** Calls `work` for all numbers below `count`, in chunks of at most `chunkMax`, with pauses between them. */

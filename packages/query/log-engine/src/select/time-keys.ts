@@ -103,14 +103,17 @@ export async function readKeys(
   run: Run,
 ): Promise<{ keys: Keys; outline: Outline }> {
   const readSources = kind === 'service' ? readServices : hashStreams;
-  const keys = new Int32Array(parts.length > 0 ? rows.rows : 0);
+  let keys = new Int32Array(0);
   const blocks: Block[] = [];
+  const gap = Number(max - min) * gapShare;
   for (const part of parts) {
     const [times, services] = await Promise.all([run.timesOf(part.slice), readSources(part.slice, run)]);
-    const gap = Number(max - min) * gapShare;
-    for (let i = 0; i < part.rows.length; ) i = addBlock(blocks, keys, part, i, times, services, gap);
-    if (kind === 'stream and line') addToKeys(keys, part, await lineKeys(part, run));
-    await run.pause();
+    const lineKeyOf = kind === 'stream and line' && (await lineKeys(part, run));
+    await run.inTurn(() => {
+      if (keys.length === 0) keys = new Int32Array(rows.rows);
+      for (let i = 0; i < part.rows.length; ) i = addBlock(blocks, keys, part, i, times, services, gap);
+      if (lineKeyOf) addToKeys(keys, part, lineKeyOf);
+    });
   }
   return { keys, outline: new Outline(blocks) };
 }
