@@ -228,11 +228,12 @@ test('a file is not read again for each of many batches that share one of its st
   const of = (service: number, lines: string) =>
     requestOf(lines).map((stream) => ({ ...stream, labels: { app: 'shop', service_name: `s${service}` } }));
   const services = [...Array(100).keys()];
-  const [stored] = await storeRequests([services.flatMap((service) => of(service, 'a1 a5'))], 'summarized', [0]);
+  const lines = Array.from({ length: 50 }, (_, i) => `a${i + 1}`).join(' ');
+  const [stored] = await storeRequests([services.flatMap((service) => of(service, lines))], 'summarized', [0]);
   const sent = [...services.map((service) => of(service, 'b3')), of(99, 'a5')];
   const batches = await Promise.all(sent.map((request, i) => storeRequests([request], 'batch', [i + 1])));
   const timesOf = jest.spyOn(Run.prototype, 'timesOf');
-  expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['300']);
+  expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['5100']);
   const ofFile = timesOf.mock.calls.filter(([{ rows }]) => rows > 1);
   timesOf.mockRestore();
   expect(ofFile.length).toBeLessThan(50);

@@ -60,6 +60,7 @@ const selectionsMax = 256;
 const repeatsPerKind = 2;
 /** Any keys of a group cost at least this share of all of them, because their array has an element for each row. */
 const shareMin = 1 / 32;
+const neighboursPerPause = 8;
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
@@ -119,6 +120,7 @@ export class Duplicates {
     );
     const pairs: [own: Side, other: Side][] = [];
     for (const [i, other] of around.entries()) {
+      if (i % neighboursPerPause === neighboursPerPause - 1) await this.#run.pause();
       const ofOther = ofOthers[i];
       if (selection && ofOther && !mayShareStreams(selection, ofOther)) continue;
       let [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOther });
