@@ -238,3 +238,18 @@ test('a file is not read again for each of many batches that share one of its st
   timesOf.mockRestore();
   expect(ofFile.length).toBeLessThan(50);
 });
+
+test("a few tiny batches with equal times don't make a count read a large neighbour's lines", async () => {
+  const lines = Array.from({ length: 500 }, (_, i) => `a${1 + (i % 50)}@p${i}`);
+  const [stored] = await storeRequests(
+    [requestOf(lines.filter((line) => !line.startsWith('a9@')).join(' '))],
+    'file',
+    [0],
+  );
+  const batches = await Promise.all(
+    [...'bcdefghijk'].map((name, i) => storeRequests([requestOf(`${name}9`)], 'batch', [i + 1])),
+  );
+  const read = jest.spyOn(stored!.rows, 'read');
+  expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['500']);
+  expect(read.mock.calls.flatMap(([paths]) => paths)).not.toContain('body');
+});

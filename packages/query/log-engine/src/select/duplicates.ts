@@ -11,6 +11,7 @@ import { PairIndex } from '@signaldb/hash';
 import { namesInFilter } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
+import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { cached, readLines, readRowLabels, readStreams } from '../labels/index.ts';
 import { compareOrders, type LineOrder, readOrders } from './line-order.ts';
@@ -56,8 +57,6 @@ interface Side {
 
 /** Groups are visited in the order of time, and each needs the streams of its neighbours. */
 const selectionsMax = 256;
-/** Once a group's rows have been candidates this often, a finer kind of key costs less than to go on. */
-const repeatsPerKind = 2;
 /** Any keys of a group cost at least this share of all of them, because their array has an element for each row. */
 const shareMin = 1 / 32;
 const neighboursPerPause = 8;
@@ -74,8 +73,10 @@ export class Duplicates {
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
   readonly #reading = new Map(keyKinds.map((kind) => [kind, new Map<LogGroup, ReturnType<typeof readKeys>>()]));
-  /** How often each group's rows have been candidates, on average. */
-  readonly #repeats = new WeakMap<LogGroup, number>();
+  /** The candidates that each group has had in all searches so far. */
+  readonly #candidates = new WeakMap<LogGroup, number>();
+  /** Finer keys decode streams and lines, so only a few groups are read at a time. */
+  readonly #fineReads = new Semaphore({ atOnce: 4 });
   /** The share of each group's rows whose keys were read for single searches. */
   readonly #sharesRead = new WeakMap<LogGroup, number>();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
@@ -173,7 +174,6 @@ export class Duplicates {
 
   /** Once much of a group has been searched, the keys of all selected rows are read, and its neighbours share them. */
   async #keysOf({ group, selection, streams }: Side, kind: KeyKind): ReturnType<typeof readKeys> {
-    if (this.#kindFor([group]) !== 'service') return this.#readKeys(group, kind);
     const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
     const { rows } = group.rows;
     if (!ranges) return this.#readKeys(group, kind);
@@ -191,13 +191,22 @@ export class Duplicates {
       partsIn({ slice: group.rows, first: 0, rows: firstRows(rows) }, ranges),
     ))
       parts.push(...narrowed({ ...part, rows: rowsWithin(await this.#run.timesOf(part.slice), part.rows, range) }));
-    return readKeys(group, parts, kind, this.#run);
+    return this.#keysIn(group, parts, kind);
   }
 
-  /** In a flood with coarse times, every row shares its service and time with a row of each neighbour. */
+  #keysIn(group: LogGroup, parts: readonly Part[], kind: KeyKind): ReturnType<typeof readKeys> {
+    const read = () => readKeys(group, parts, kind, this.#run);
+    return kind === 'service' ? read() : this.#fineReads.run(read);
+  }
+
+  /**
+   * In a flood with coarse times, every row shares its service and time with a row of each neighbour. Each time that
+   * groups have had as many candidates as rows, the next kind of key costs less than to go on.
+   */
   #kindFor(groups: readonly LogGroup[]): KeyKind {
-    const repeats = groups.reduce((most, group) => Math.max(most, this.#repeats.get(group) ?? 0), 0);
-    return keyKinds[Math.min(keyKinds.length - 1, Math.floor(repeats / repeatsPerKind))]!;
+    const candidates = groups.reduce((sum, group) => sum + (this.#candidates.get(group) ?? 0), 0);
+    const repeats = candidates / groups.reduce((sum, { rows }) => sum + rows.rows, 1);
+    return keyKinds[Math.min(keyKinds.length - 1, Math.floor(repeats))]!;
   }
 
   /** The keys of each side, and its rows that share one with another row of the first. */
@@ -218,7 +227,7 @@ export class Duplicates {
         this.#run,
       );
       for (const [i, group] of all.entries())
-        this.#repeats.set(group, (this.#repeats.get(group) ?? 0) + found[i]!.length / Math.max(1, group.rows.rows));
+        this.#candidates.set(group, (this.#candidates.get(group) ?? 0) + found[i]!.length);
       return { keys, found };
     });
     return joined ?? this.#join(sides, isDistinct);
@@ -253,7 +262,7 @@ export class Duplicates {
   /** The searches of neighbouring groups run concurrently, and share this. */
   #readKeys(group: LogGroup, kind: KeyKind): ReturnType<typeof readKeys> {
     const read = async () => {
-      const value = await readKeys(group, (await matchingParts(group, this.#plan, this.#run)) ?? [], kind, this.#run);
+      const value = await this.#keysIn(group, (await matchingParts(group, this.#plan, this.#run)) ?? [], kind);
       return { value, bytes: entryBytes + value.keys.byteLength };
     };
     const reading = this.#reading.get(kind)!;
