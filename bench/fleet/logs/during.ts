@@ -22,7 +22,7 @@ interface Rounds {
   /** The number of the first one, for `queriesOf`. */
   readonly first: number;
   readonly count: number;
-  /** Rounds before them that aren't timed. They have other pods and steps, so no later query finds their results. */
+  /** Untimed warm-up rounds. They query other pods and steps, so no timed query finds a cached result. */
   readonly warm: number;
   readonly unit: keyof Timing;
 }

@@ -46,7 +46,7 @@ function flagsOf(args: string[]) {
     rounds: text('3'),
     // Rounds of queries during ingest in real time. Their CPU time counts as that of ingest, so measure this with 0.
     during: text('7'),
-    // Rounds before these that aren't timed, as in a server that has run for days.
+    // Untimed rounds of queries that warm the servers up before those of `during`.
     warm: text('0'),
     // Only the queries whose names match this regular expression. The tail's name is `tail`.
     only: text(''),

@@ -57,7 +57,7 @@ interface Side {
 
 /** Groups are visited in the order of time, and each needs the streams of its neighbours. */
 const selectionsMax = 256;
-/** Any keys of a group cost at least this share of all of them, because their array has an element for each row. */
+/** A partial read of keys counts as at least this share of a group, because it allocates an array for all rows. */
 const shareMin = 1 / 32;
 const neighboursPerPause = 8;
 const noRows: Rows = new Uint32Array(0);
@@ -73,11 +73,11 @@ export class Duplicates {
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
   readonly #reading = new Map(keyKinds.map((kind) => [kind, new Map<LogGroup, ReturnType<typeof readKeys>>()]));
-  /** The candidates that each group has had in all searches so far. */
+  /** How many rows of each group have matched in joins so far. A row counts once for each join. */
   readonly #candidates = new WeakMap<LogGroup, number>();
   /** Finer keys decode streams and lines, so only a few groups are read at a time. */
   readonly #fineReads = new Semaphore({ atOnce: 4 });
-  /** The share of each group's rows whose keys were read for single searches. */
+  /** The sum of each group's partial reads of keys, as a share of its rows. */
   readonly #sharesRead = new WeakMap<LogGroup, number>();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
   readonly #found = new Map<LogGroup, Promise<Rows>>();
@@ -172,7 +172,7 @@ export class Duplicates {
     });
   }
 
-  /** Once much of a group has been searched, the keys of all selected rows are read, and its neighbours share them. */
+  /** Reads only the keys of a side's streams. Once such partial reads add up, it reads and caches the whole group's. */
   async #keysOf({ group, selection, streams }: Side, kind: KeyKind): ReturnType<typeof readKeys> {
     const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
     const { rows } = group.rows;
@@ -200,8 +200,8 @@ export class Duplicates {
   }
 
   /**
-   * In a flood with coarse times, every row shares its service and time with a row of each neighbour. Each time that
-   * groups have had as many candidates as rows, the next kind of key costs less than to go on.
+   * Chooses what the join key contains. If many batches have the same timestamps, a key of service and time matches
+   * almost every row. So each time the matches add up to the groups' number of rows, the next finer key is used.
    */
   #kindFor(groups: readonly LogGroup[]): KeyKind {
     const candidates = groups.reduce((sum, group) => sum + (this.#candidates.get(group) ?? 0), 0);
@@ -209,13 +209,13 @@ export class Duplicates {
     return keyKinds[Math.min(keyKinds.length - 1, Math.floor(repeats))]!;
   }
 
-  /** The keys of each side, and its rows that share one with another row of the first. */
+  /** Hash-joins the first group with itself and the others. Returns each group's keys, and its rows that match. */
   async #join(sides: readonly Side[], isDistinct: boolean): Promise<{ keys: Int32Array[]; found: Rows[] }> {
     const all = sides.map(({ group }) => group);
     const kind = this.#kindFor(all);
     const read = await Promise.all(sides.map((side) => this.#keysOf(side, kind)));
     const joined = await this.#run.inTurn(async () => {
-      // The searches before this one may have found a flood.
+      // While this join waited, others may have switched to a finer key. It then starts again with that key.
       if (kind !== this.#kindFor(all)) return undefined;
       const [own, ...outlines] = read.map(({ outline }) => outline);
       const keys = read.map((each) => each.keys);

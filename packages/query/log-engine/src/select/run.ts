@@ -103,8 +103,8 @@ export class Run {
   }
 
   /**
-   * Runs a step of one of many concurrent reads, after a pause. With `pause` alone, each of them would take a step in
-   * every slice. A step must not wait for I/O or call this.
+   * Runs CPU-bound steps of concurrent reads one at a time, and yields to the event loop between them. With `pause`
+   * alone, all reads would resume together and block it. A step must not wait for I/O or call `inTurn` again.
    */
   inTurn<T>(step: () => T | Promise<T>): Promise<T> {
     return this.#turns.run(() => this.pause().then(step));

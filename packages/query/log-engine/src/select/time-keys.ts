@@ -12,7 +12,7 @@ import type { Times } from './times.ts';
 export const keyKinds = ['service', 'stream', 'stream and line'] as const;
 export type KeyKind = (typeof keyKinds)[number];
 
-/** Reads a number for each row of a part that is the same for equal rows. */
+/** Returns a function that hashes one property of a row. Duplicates get the same hash. */
 export type ReadKeys = (part: Part, run: Run) => Promise<(row: number) => number>;
 
 export const timeKeys: ReadKeys = async ({ slice }, run) => {
