@@ -1,20 +1,16 @@
 // Finds duplicates: lines with the stream, time, content and metadata of a line that arrived earlier. An agent sends
 // them when it resumes from its last saved position.
 //
-// The search is a partition refinement. Only rows that share their service and time with another row are candidates. They
-// are divided into classes by time, then by stream, then by a hash of the line, and a row that is alone in its class drops
-// out. So lines are read only if they share their stream and time with another one. The result for a group is cached.
+// A hash join of each group with its neighbours finds the candidates, which are the rows that share their service and time
+// with another row. `equal-rows.ts` then compares these. The result for a group is cached.
 
-import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
-import { PairIndex } from '@signaldb/hash';
 import { namesInFilter } from '@signaldb/logql';
-import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
-import { cached, readLines, readRowLabels, readStreams } from '../labels/index.ts';
-import { compareOrders, type LineOrder, readOrders } from './line-order.ts';
+import { cached, readStreams } from '../labels/index.ts';
+import { digestOf, duplicatesAmongMatches } from './equal-rows.ts';
 import type { LogGroup } from './log-group.ts';
 import type { LogSummary } from './log-summary.ts';
 import type { Plan } from './plan.ts';
@@ -29,24 +25,8 @@ import {
   selectStreams,
   streamsWithin,
 } from './streams/summarized-streams.ts';
-import {
-  joinKeys,
-  type KeyKind,
-  keyKinds,
-  lineKeys,
-  type Outline,
-  type ReadKeys,
-  readKeys,
-  streamKeys,
-  timeKeys,
-} from './time-keys.ts';
+import { joinKeys, type KeyKind, keyKinds, type Outline, readKeys } from './time-keys.ts';
 import { rowsWithin } from './times.ts';
-
-/** Rows that may have an equal row, with the class of each. */
-interface Candidates extends Part {
-  readonly group: LogGroup;
-  readonly classes: Int32Array;
-}
 
 /** A group that is searched for duplicates. A summary narrows the search to certain streams and times. */
 interface Side {
@@ -64,7 +44,6 @@ const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
 const spanOf = ({ times }: LogGroup): bigint => times.max - times.min;
-const digestOf = (text: string): string => hash('sha1', text, 'base64');
 
 /** The duplicates among the rows that a plan selects, in all groups of a query. */
 export class Duplicates {
@@ -236,19 +215,9 @@ export class Duplicates {
   /** The duplicates of the first group. */
   async #find(sides: readonly Side[], isDistinct: boolean): Promise<Rows> {
     const all = sides.map(({ group }) => group);
-    const group = all[0]!;
     const { keys, found } = await this.#join(sides, isDistinct);
     if (isDistinct && found.slice(1).every(({ length }) => length === 0)) return noRows;
-    let candidates: Candidates[] = [];
-    for (const [i, rows] of found.entries()) {
-      if (rows.length === 0) continue;
-      const classes = new Int32Array(rows.length).map((_, at) => keys[i]![rows[at]!]!);
-      candidates.push(...inPages({ group: all[i]!, slice: all[i]!.rows, first: 0, rows, classes }));
-      await this.#run.pause();
-    }
-    for (const keysOf of [timeKeys, streamKeys, lineKeys])
-      candidates = await refine(candidates, group, keysOf, this.#run);
-    return duplicatesAmong(candidates, group, this.#run);
+    return duplicatesAmongMatches(all, keys, found, this.#run);
   }
 
   /** An outline is small, so it stays in the cache longer than the keys. */
@@ -291,70 +260,3 @@ function sidesOf(a: Omit<Side, 'streams'>, b: Omit<Side, 'streams'>): [Side, Sid
 
 const isSummaryDistinct = (summary: LogSummary | undefined): boolean =>
   summary?.info.columns !== undefined && summary.info.isDistinct;
-
-/** Divides candidates into the runs of pages that have them. */
-function inPages({ group, classes, ...part }: Candidates): Candidates[] {
-  let end = 0;
-  return narrowed(part).map((pages) => {
-    end += pages.rows.length;
-    return { ...pages, group, classes: classes.subarray(end - pages.rows.length, end) };
-  });
-}
-
-/** Divides the classes by a key. Keeps those that have several rows, at least one of which is in `group`. */
-async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadKeys, run: Run): Promise<Candidates[]> {
-  const pairs = new PairIndex();
-  for (const part of all) {
-    const keyOf = await keysOf(part, run);
-    const { rows, classes } = part;
-    await run.inTurn(() => {
-      for (let i = 0; i < rows.length; i++) classes[i] = pairs.numberOf(classes[i]!, keyOf(rows[i]!));
-    });
-  }
-  const [sizes, isInGroup] = [new Uint32Array(pairs.size), new Uint8Array(pairs.size)];
-  for (const part of all)
-    for (const number of part.classes) {
-      sizes[number]!++;
-      if (part.group === group) isInGroup[number] = 1;
-    }
-  const isKept = (number: number) => sizes[number]! > 1 && isInGroup[number] === 1;
-  const kept: Candidates[] = [];
-  for (const part of all) {
-    const rows = part.rows.filter((_, i) => isKept(part.classes[i]!));
-    kept.push(...inPages({ ...part, rows, classes: part.classes.filter(isKept) }));
-    await run.pause();
-  }
-  return kept;
-}
-
-/** Compares the remaining rows exactly. An agent that reads a file again observes its lines at another time. */
-async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run: Run): Promise<Rows> {
-  /** `row` is undefined in other groups. */
-  const firsts = new Map<string, { readonly order: LineOrder; readonly row: number | undefined }>();
-  const duplicates: number[] = [];
-  /** A stream's labels are longer than most lines. */
-  const streamDigests = new Map<object, string>();
-  for (const part of all) {
-    const { slice, first, rows } = part;
-    const [lines, labelsOf, orderOf] = await Promise.all([
-      readLines(slice, run.signal),
-      readRowLabels(slice, run.signal),
-      readOrders(part.group, part, run),
-    ]);
-    await run.inChunks(rows.length, 1024, (from, to) => {
-      for (let i = from; i < to; i++) {
-        const line = { order: orderOf(rows[i]!), row: part.group === group ? first + rows[i]! : undefined };
-        const { stream, metadata } = labelsOf(rows[i]!);
-        const sent = [...metadata].filter(([name]) => name !== 'observed_timestamp');
-        if (!streamDigests.has(stream)) streamDigests.set(stream, digestOf(JSON.stringify([...stream])));
-        const header = JSON.stringify([line.order[0], line.order[1], streamDigests.get(stream), sent]);
-        const identity = digestOf(header + textOf(lines.values, lines.codes[rows[i]!]!));
-        const known = firsts.get(identity);
-        const [earlier, later] = known && compareOrders(known.order, line.order) < 0 ? [known, line] : [line, known];
-        firsts.set(identity, earlier);
-        if (later?.row !== undefined) duplicates.push(later.row);
-      }
-    });
-  }
-  return Uint32Array.from(duplicates).sort();
-}

@@ -1,0 +1,106 @@
+// Finds the duplicates among candidates by partition refinement. The rows are divided into classes by time, then by stream,
+// then by a hash of the line, and a row that is alone in its class drops out. So lines are read only if they share their
+// stream and time with another one.
+
+import { hash } from 'node:crypto';
+import { PairIndex } from '@signaldb/hash';
+import { textOf } from '@signaldb/query-kit';
+import { readLines, readRowLabels } from '../labels/index.ts';
+import { compareOrders, type LineOrder, readOrders } from './line-order.ts';
+import type { LogGroup } from './log-group.ts';
+import { narrowed, type Part, type Rows } from './rows.ts';
+import type { Run } from './run.ts';
+import { lineKeys, type ReadKeys, streamKeys, timeKeys } from './time-keys.ts';
+
+/** Rows that may have an equal row, with the class of each. */
+interface Candidates extends Part {
+  readonly group: LogGroup;
+  readonly classes: Int32Array;
+}
+
+export const digestOf = (text: string): string => hash('sha1', text, 'base64');
+
+/** The duplicates of the first group. Each group has the join keys of its rows in `keys`, and its candidates in `matches`. */
+export async function duplicatesAmongMatches(
+  groups: readonly LogGroup[],
+  keys: readonly Int32Array[],
+  matches: readonly Rows[],
+  run: Run,
+): Promise<Rows> {
+  let candidates: Candidates[] = [];
+  for (const [i, rows] of matches.entries()) {
+    if (rows.length === 0) continue;
+    const classes = new Int32Array(rows.length).map((_, at) => keys[i]![rows[at]!]!);
+    candidates.push(...inPages({ group: groups[i]!, slice: groups[i]!.rows, first: 0, rows, classes }));
+    await run.pause();
+  }
+  for (const keysOf of [timeKeys, streamKeys, lineKeys]) candidates = await refine(candidates, groups[0]!, keysOf, run);
+  return duplicatesAmong(candidates, groups[0]!, run);
+}
+
+/** Divides candidates into the runs of pages that have them. */
+function inPages({ group, classes, ...part }: Candidates): Candidates[] {
+  let end = 0;
+  return narrowed(part).map((pages) => {
+    end += pages.rows.length;
+    return { ...pages, group, classes: classes.subarray(end - pages.rows.length, end) };
+  });
+}
+
+/** Divides the classes by a key. Keeps those that have several rows, at least one of which is in `group`. */
+async function refine(all: readonly Candidates[], group: LogGroup, keysOf: ReadKeys, run: Run): Promise<Candidates[]> {
+  const pairs = new PairIndex();
+  for (const part of all) {
+    const keyOf = await keysOf(part, run);
+    const { rows, classes } = part;
+    await run.inTurn(() => {
+      for (let i = 0; i < rows.length; i++) classes[i] = pairs.numberOf(classes[i]!, keyOf(rows[i]!));
+    });
+  }
+  const [sizes, isInGroup] = [new Uint32Array(pairs.size), new Uint8Array(pairs.size)];
+  for (const part of all)
+    for (const number of part.classes) {
+      sizes[number]!++;
+      if (part.group === group) isInGroup[number] = 1;
+    }
+  const isKept = (number: number) => sizes[number]! > 1 && isInGroup[number] === 1;
+  const kept: Candidates[] = [];
+  for (const part of all) {
+    const rows = part.rows.filter((_, i) => isKept(part.classes[i]!));
+    kept.push(...inPages({ ...part, rows, classes: part.classes.filter(isKept) }));
+    await run.pause();
+  }
+  return kept;
+}
+
+/** Compares the remaining rows exactly. An agent that reads a file again observes its lines at another time. */
+async function duplicatesAmong(all: readonly Candidates[], group: LogGroup, run: Run): Promise<Rows> {
+  /** `row` is undefined in other groups. */
+  const firsts = new Map<string, { readonly order: LineOrder; readonly row: number | undefined }>();
+  const duplicates: number[] = [];
+  /** A stream's labels are longer than most lines. */
+  const streamDigests = new Map<object, string>();
+  for (const part of all) {
+    const { slice, first, rows } = part;
+    const [lines, labelsOf, orderOf] = await Promise.all([
+      readLines(slice, run.signal),
+      readRowLabels(slice, run.signal),
+      readOrders(part.group, part, run),
+    ]);
+    await run.inChunks(rows.length, 1024, (from, to) => {
+      for (let i = from; i < to; i++) {
+        const line = { order: orderOf(rows[i]!), row: part.group === group ? first + rows[i]! : undefined };
+        const { stream, metadata } = labelsOf(rows[i]!);
+        const sent = [...metadata].filter(([name]) => name !== 'observed_timestamp');
+        if (!streamDigests.has(stream)) streamDigests.set(stream, digestOf(JSON.stringify([...stream])));
+        const header = JSON.stringify([line.order[0], line.order[1], streamDigests.get(stream), sent]);
+        const identity = digestOf(header + textOf(lines.values, lines.codes[rows[i]!]!));
+        const known = firsts.get(identity);
+        const [earlier, later] = known && compareOrders(known.order, line.order) < 0 ? [known, line] : [line, known];
+        firsts.set(identity, earlier);
+        if (later?.row !== undefined) duplicates.push(later.row);
+      }
+    });
+  }
+  return Uint32Array.from(duplicates).sort();
+}
