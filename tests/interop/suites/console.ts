@@ -136,9 +136,9 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
           async (error) => {
-            const shown = await tab.page.locator('body').ariaSnapshot();
+            const shown = await tab.page.locator('main').ariaSnapshot();
             failures.push(
-              new Error(`${walk.name} failed at ${tab.page.url()}:\n${shown.slice(0, 1500)}`, { cause: error }),
+              new Error(`${walk.name} failed at ${tab.page.url()}:\n${shown.slice(0, 3000)}`, { cause: error }),
             );
             await tab.screenshot(`failed-${walk.name}`);
           },
