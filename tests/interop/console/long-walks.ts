@@ -84,7 +84,7 @@ export async function longLogs(tab: Tab): Promise<void> {
   await page.getByLabel('Words to find').fill('exception_type:');
   await page.locator('datalist option[value="exception_type:IllegalStateException"]').waitFor({ state: 'attached' });
   await enter(tab, 'Words to find', 'illegalstate order.id:A-17 -entry');
-  await tab.sees('exception_type=IllegalStateException');
+  await tab.sees(`${cause} · IllegalStateException order.id=A-17`);
   await page.getByLabel('Columns').selectOption('order.id');
   await page.locator('.cell', { hasText: 'A-17' }).waitFor();
   await page.getByLabel('Recent queries').selectOption('"entry 150 done"');
