@@ -1,4 +1,7 @@
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
@@ -31,5 +34,19 @@ export async function install(program: string, args: readonly string[], options:
         throw new Error(`this command failed ${attemptsMax} times: ${program} ${args.join(' ')}`, { cause: error });
     }
     await pause(pauseMs);
+  }
+}
+
+/** Creates a directory as a whole or not at all. */
+export async function fillOnce(directory: string, fill: (draft: string) => Promise<void>): Promise<void> {
+  if (existsSync(directory)) return;
+  await mkdir(dirname(directory), { recursive: true });
+  const draft = await mkdtemp(`${directory}.`);
+  try {
+    await fill(draft);
+    // A suite that runs at the same time may have been faster.
+    if (!existsSync(directory)) await rename(draft, directory);
+  } finally {
+    await rm(draft, { recursive: true, force: true });
   }
 }

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { install } from './install.ts';
+import { fillOnce, install } from './install.ts';
 
 const execute = promisify(execFile);
 
@@ -36,13 +36,10 @@ export async function mavenClassPath(cacheDir: string, folder: string, log: (lin
   const pom = join(folder, 'pom.xml');
   const hash = createHash('sha256').update(readFileSync(pom)).digest('hex').slice(0, 12);
   const jars = join(cacheDir, 'jars', `${basename(folder)}-${hash}`);
-  if (!existsSync(jars)) {
+  await fillOnce(jars, async (draft) => {
     log(`fetching the jars of ${pom} (once)`);
-    const draft = `${jars}.${process.pid}`;
-    const goal = ['-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${draft}`];
-    await install('mvn', ['-q', '-B', ...goal]);
-    await rename(draft, jars);
-  }
+    await install('mvn', ['-q', '-B', '-f', pom, 'dependency:copy-dependencies', `-DoutputDirectory=${draft}`]);
+  });
   return join(jars, '*');
 }
 

@@ -1,8 +1,8 @@
 // The programs with which SignalDB is compared, or which send to it. Each is installed once into the cache directory.
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { install } from './install.ts';
+import { cp, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fillOnce, install } from './install.ts';
 import type { SuiteContext } from './suite.ts';
 
 const prometheusVersion = 'v0.316.0';
@@ -81,18 +81,4 @@ export async function alertmanagerProgram(context: SuiteContext): Promise<string
     throw new Error(`${templates} cannot be created. Run: sudo apt-get install prometheus-alertmanager`, { cause });
   });
   return program;
-}
-
-/** Creates a directory as a whole or not at all. */
-async function fillOnce(directory: string, fill: (draft: string) => Promise<void>): Promise<void> {
-  if (existsSync(directory)) return;
-  await mkdir(dirname(directory), { recursive: true });
-  const draft = await mkdtemp(`${directory}.`);
-  try {
-    await fill(draft);
-    // A suite that runs at the same time may have been faster.
-    if (!existsSync(directory)) await rename(draft, directory);
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
 }

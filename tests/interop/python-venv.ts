@@ -1,10 +1,9 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { install } from './install.ts';
+import { fillOnce, install } from './install.ts';
 
 export interface Venv {
   /** The path of the Python interpreter. */
@@ -44,17 +43,12 @@ export async function pythonVenv(
  * because the interpreter finds its packages relative to itself.
  */
 async function make(folder: string, packages: readonly string[], log: (line: string) => void): Promise<void> {
-  const draft = `${folder}.${process.pid}`;
   log(`making a Python environment with ${packages.join(', ')} (once)`);
-  await mkdir(draft, { recursive: true });
-  try {
+  await fillOnce(folder, async (draft) => {
     await execute('python3', ['-m', 'venv', draft], 600_000);
     const pip = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', ...packages];
     await install(join(draft, 'bin', 'python'), pip);
-    await rename(draft, folder);
-  } finally {
-    await rm(draft, { recursive: true, force: true });
-  }
+  });
 }
 
 function execute(command: string, args: readonly string[], timeoutMs: number): Promise<string[]> {
