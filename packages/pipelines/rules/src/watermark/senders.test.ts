@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hasBacklog, isOverdue, lastDeadline, learn, medianDeadline, type Sender } from './senders.ts';
+import { hasBacklog, isOverdue, lastDeadline, learn, medianDeadline, recentShareOf, type Sender } from './senders.ts';
 import { isUnordered, lacksRows, staysBehind } from './stall.ts';
 
 /** It sends a row each millisecond, and its deadline is at 1,000 ms. */
@@ -41,4 +41,16 @@ test.each<[Partial<Sender>[], number, number]>([
 ])('of the senders %j, most rows are due at %d ms, and the last at %d', (changes, medianMs, lastMs) => {
   const senders = changes.map((change) => ({ ...steady, ...change }));
   expect([medianDeadline(senders), lastDeadline(senders)]).toEqual([medianMs, lastMs]);
+});
+
+test.each([
+  [0, 1],
+  [30, 0.5],
+  [60, 0],
+])('after %i s without rows, the last minute has the share %d of the rate', (seconds, share) => {
+  const sender = { ...steady };
+  for (let second = 1; second <= 600 + seconds; second++)
+    learn(sender, arrival(second * 1000, second * 1000, second <= 600 ? 1000 : 0), 2);
+  expect(recentShareOf(sender) * (sender.rows / sender.spanMs)).toBeCloseTo(share);
+  expect(sender.recent!.length).toBeLessThanOrEqual(5);
 });

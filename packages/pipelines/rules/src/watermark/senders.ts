@@ -21,6 +21,8 @@ export interface Sender {
   /** It has sent `rows` for `spanMs`. Both decay, so their ratio is its recent rate. */
   rows: number;
   spanMs: number;
+  /** Its deliveries of the last minute, summed in a few parts. The newest part is last. */
+  recent?: [spanMs: number, rows: number][];
   isSteady?: boolean;
   /** Whether it was late and then silent in a stall, and hasn't been on time since. */
   isAwaitedAgain?: boolean | undefined;
@@ -29,6 +31,8 @@ export interface Sender {
 /** A sender with longer pauses isn't steady. SDKs export their metrics every minute. */
 export const lagMsMax = 90_000;
 const decayMs = 120_000;
+const recentMs = 60_000;
+const recentPartMs = recentMs / 4;
 const historyMsMin = 5000;
 /** One late delivery raises a steady sender's lag by at most this factor. */
 const lagGrowthMax = 1.1;
@@ -55,6 +59,26 @@ export const isOverdue = (sender: Sender, nowMs: number): boolean => deadlineOf(
 /** Rows for each millisecond. */
 export const rateOf = ({ rows, spanMs }: Sender): number => (spanMs > 0 ? rows / spanMs : 0);
 
+const sumOf = (parts: readonly (readonly number[])[], field: 0 | 1): number =>
+  parts.reduce((sum, part) => sum + part[field]!, 0);
+
+/** The last minute's rate as a share of the usual one, at most 1. It falls when some of the pods behind one name end. */
+export function recentShareOf(sender: Sender): number {
+  const { recent = [] } = sender;
+  const [spanMs, rows] = [sumOf(recent, 0), sumOf(recent, 1)];
+  const usualRows = rateOf(sender) * spanMs;
+  return spanMs >= recentMs && rows < usualRows ? rows / usualRows : 1;
+}
+
+function addToRecent(sender: Sender, advanceMs: number, rows: number): void {
+  sender.recent ??= [[0, 0]];
+  const { recent } = sender;
+  if (advanceMs > 0 && recent.at(-1)![0] >= recentPartMs) recent.push([0, 0]);
+  recent.at(-1)![0] += advanceMs;
+  recent.at(-1)![1] += rows;
+  while (sumOf(recent, 0) - recent[0]![0] >= recentMs) recent.shift();
+}
+
 /** Whether a sender was silent for long, and now delivers old rows or as many as it had to hold back. */
 export function hasBacklog(sender: Sender, { atMs, rows, newestMs }: Arrival): boolean {
   const silentMs = atMs - sender.newestMs;
@@ -74,6 +98,7 @@ export function learn(sender: Sender, { name, atMs, rows, newestMs }: Arrival, l
   sender.isAwaitedAgain = undefined;
   sender.spanMs = Math.round(sender.spanMs * decay + advanceMs);
   if (sender.spanMs > 0) sender.rows = sender.rows * decay + rows;
+  addToRecent(sender, advanceMs, rows);
   sender.isSteady ||= sender.newestMs - sender.firstMs >= Math.max(historyMsMin, lagsMin * sender.lagMs);
 }
 

@@ -18,6 +18,7 @@ import {
   medianDeadline,
   newSender,
   rateOf,
+  recentShareOf,
   type Sender,
 } from './senders.ts';
 import {
@@ -280,7 +281,8 @@ export class SignalWatermark {
     const returned = awaited.filter(({ id }) => backlogs[id]!.hasReturned);
     // Nobody was cut off: the silent senders were replaced.
     if (!this.#isOutage && returned.length === 0) return;
-    const lossy = awaited.filter((one) => lacksRows(stall, one, this.#traits.lossBelowShare, one.lagMs));
+    const { lossBelowShare } = this.#traits;
+    const lossy = awaited.filter((one) => lacksRows(stall, one, lossBelowShare * recentShareOf(one), one.lagMs));
     // One late delivery doesn't show that the other senders were cut off.
     const wasCutOff = this.#isOutage || returnedMs - sinceMs > lateMsMin;
     const lacksSender = wasCutOff && awaited.some((one) => isOverdue(one, nowMs) && !returned.includes(one));

@@ -105,6 +105,8 @@ test.each<[string, Sender[], Faults, string]>([
   ['a job ends beside a slow sender', [...times(4, dies), { every: 60 }], {}, ''],
   ['a job ends, and the last sender is a little late', [dies, dies, { cutOff: [310, 314] }], {}, 'wait 311-325'],
   ['a job ends while SignalDB is down', [dies, dies, {}], { down: [300, 320] }, 'wait 320-357, hole 299-382'],
+  ['a sender behind a gateway ends before an outage', [{}, { id: 0, lives: [0, 235] }], down, 'wait 400-415'],
+  ['a sender behind a gateway drops its rows', [{}, { id: 0, drops: true }], down, 'wait 400-415, hole 299-440'],
   ['jobs come and go', [{}, ...[0, 300, 600].flatMap((at) => times(4, { lives: [at, at + 120] }))], {}, ''],
   ['senders move behind a gateway', [...times(6, dies), { rows: 54, lives: [295, 1000] }], {}, ''],
   [
