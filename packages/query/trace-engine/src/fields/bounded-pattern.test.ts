@@ -117,7 +117,11 @@ describe.each([
   it('can be cancelled within a row group', async () => {
     const cancel = new AbortController();
     const answer = evaluate(cancel.signal);
-    const clock = slowDown(() => void setImmediate(() => cancel.abort(new Error('cancelled'))));
+    const clock = slowDown(() => {
+      setImmediate(() => cancel.abort(new Error('cancelled')));
+      // The scheduler has the real clock, and runs several short slices before the event loop turns.
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
+    });
     await expect(answer).rejects.toThrow('cancelled');
     expect(clock.mock.calls.length).toBeLessThan(20);
   });
