@@ -152,9 +152,10 @@ export class SignalWatermark {
     // Rows may have arrived unseen just before the outage. In a crash loop, that may be a whole backlog.
     for (const sender of this.#awaited) {
       const backlog = state.stall.backlogs[sender.id]!;
-      const assumedRows = this.#traits.lossBelowShare * rateOf(sender) * (sinceMs - backlog.fromMs - sender.lagMs);
+      const rate = rateOf(sender) * this.#expectedShare(state.stall, sender);
+      const assumedRows = this.#traits.lossBelowShare * rate * (sinceMs - backlog.fromMs - sender.lagMs);
       if (!backlog.hasReturned) backlog.rows = Math.max(backlog.rows, assumedRows);
-      backlog.rows += rateOf(sender) * observeEveryMs;
+      backlog.rows += rate * observeEveryMs;
     }
   }
 
@@ -188,6 +189,12 @@ export class SignalWatermark {
     const { senders, cutOffMs = 0, shedMs = -Infinity } = this.state;
     const medianMs = medianDeadline(senders);
     return medianMs <= cutOffMs ? medianMs : Math.max(lastDeadline(senders), shedMs + lagMsMax);
+  }
+
+  /** The share of its usual rate that a sender still had. A lull in logs proves nothing, nor do rejected requests. */
+  #expectedShare({ sinceMs }: Stall, sender: Sender): number {
+    const { shedMs = -Infinity } = this.state;
+    return this.#traits.mayPause || shedMs > sinceMs - lagMsMax ? 1 : recentShareOf(sender);
   }
 
   #ignoresSilence(nowMs: number): boolean {
@@ -281,8 +288,8 @@ export class SignalWatermark {
     const returned = awaited.filter(({ id }) => backlogs[id]!.hasReturned);
     // Nobody was cut off: the silent senders were replaced.
     if (!this.#isOutage && returned.length === 0) return;
-    const { lossBelowShare } = this.#traits;
-    const lossy = awaited.filter((one) => lacksRows(stall, one, lossBelowShare * recentShareOf(one), one.lagMs));
+    const lossShareOf = (one: Sender): number => this.#traits.lossBelowShare * this.#expectedShare(stall, one);
+    const lossy = awaited.filter((one) => lacksRows(stall, one, lossShareOf(one), one.lagMs));
     // One late delivery doesn't show that the other senders were cut off.
     const wasCutOff = this.#isOutage || returnedMs - sinceMs > lateMsMin;
     const lacksSender = wasCutOff && awaited.some((one) => isOverdue(one, nowMs) && !returned.includes(one));

@@ -107,6 +107,18 @@ test.each<[string, Sender[], Faults, string]>([
   ['a job ends while SignalDB is down', [dies, dies, {}], { down: [300, 320] }, 'wait 320-357, hole 299-382'],
   ['a sender behind a gateway ends before an outage', [{}, { id: 0, lives: [0, 235] }], down, 'wait 400-415'],
   ['a sender behind a gateway drops its rows', [{}, { id: 0, drops: true }], down, 'wait 400-415, hole 299-440'],
+  [
+    'a sender behind a gateway is shed before an outage',
+    [{}, { id: 0, lives: [0, 235] }],
+    { ...down, sheds: [235, 300] },
+    'wait 400-415, hole 299-440',
+  ],
+  [
+    'a burst of lines ends before an outage that loses the others',
+    [{ drops: true }, { id: 0, rows: 1000, lives: [200, 235] }],
+    { ...down, signal: 'logs' },
+    'wait 400-415, hole 299-440',
+  ],
   ['jobs come and go', [{}, ...[0, 300, 600].flatMap((at) => times(4, { lives: [at, at + 120] }))], {}, ''],
   ['senders move behind a gateway', [...times(6, dies), { rows: 54, lives: [295, 1000] }], {}, ''],
   [
