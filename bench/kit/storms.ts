@@ -39,7 +39,6 @@ export interface StormResult {
 }
 
 export const rowsPerBatch = 2000;
-/** More than the requests of one second. */
 const floodingPods = 200;
 export const floodingService = 'retrier';
 export const floodingCollector = (number: number): string => `flooding-${number}`;
@@ -62,7 +61,7 @@ export function lineEncoder(namespace: string, job: string): (bodies: readonly s
 }
 
 /**
- * Returns a maker of gzipped requests. Those of one second have the same lines from different pods, so none is a
+ * Returns a maker of gzipped requests. For up to a second, they have the same lines from different pods, so none is a
  * duplicate. The pod's resource comes last, and continues the compressed stream.
  */
 export function logFlood(namespace: string): () => Buffer {
@@ -76,6 +75,7 @@ export function logFlood(namespace: string): () => Buffer {
     wire.bytes(1, containerOf({ namespace, job: floodingService, pod, node: floodingCollector(0) }, 'app').resource);
     return wire.written;
   });
+  let serial = 0;
   const encodeHead = () => {
     const request = encode([...bodies, 'an attempt has failed']);
     const reader = new WireReader(request);
@@ -86,12 +86,11 @@ export function logFlood(namespace: string): () => Buffer {
     wire.bytes(1, Buffer.concat([request.subarray(reader.pos), resources[0]!]));
     const plain = wire.written.subarray(0, -resources[0]!.length);
     const packed = gzipSync(plain, { level: 1, finishFlush: constants.Z_SYNC_FLUSH });
-    return { packed, checksum: crc32(plain), bytes: plain.length, atMs: Date.now() };
+    return { packed, checksum: crc32(plain), bytes: plain.length, atMs: Date.now(), serial };
   };
   let head = encodeHead();
-  let serial = 0;
   return () => {
-    if (Date.now() > head.atMs + 1000) head = encodeHead();
+    if (Date.now() > head.atMs + 1000 || serial - head.serial === floodingPods) head = encodeHead();
     const last = resources[serial++ % floodingPods]!;
     const trailer = Buffer.alloc(8);
     trailer.writeUInt32LE(crc32(last, head.checksum));
