@@ -8,7 +8,7 @@ export interface ThreadTimes {
   readonly idleMs: number;
 }
 
-const checkMs = 20;
+export const checkMs = 20;
 const ownTimes = (): ThreadTimes => ({ cpuMs: threadCpuMs(), idleMs: performance.eventLoopUtilization().idle });
 
 /**

@@ -1,6 +1,8 @@
-import { setImmediate } from 'node:timers/promises';
+import { once } from 'node:events';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { encodePromqlResult } from '@signaldb/protocol';
+import { taskOf } from '@signaldb/runtime/scheduler';
 import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { type PlacementOptions, QueryPlacement } from './place-queries.ts';
@@ -139,4 +141,41 @@ it('moves a query sooner to threads that have run its kind, unless it has to sta
   for (const cpuMs of [600, 4100, 600, 400]) moved.push(await ask({ cpuMs }));
   expect(moved).toEqual([0, 2, 2, 0]);
   expect(await ask({ cpuMs: 9000, stays: true })).toBe(0);
+});
+
+it('moves only the query that has worked, not one that has waited beside it', async () => {
+  const moved: string[] = [];
+  const longHasMoved = Promise.withResolvers<void>();
+  let readings = 0;
+  async function tags({ q }: { q: string }, { signal }: QueryRun) {
+    taskOf(signal).usedMs = q === 'long' ? 5000 : 150;
+    if (q === 'long') await once(signal, 'abort');
+    else await longHasMoved.promise.then(() => sleep(100));
+    return [];
+  }
+  const placement = new QueryPlacement({
+    answers: { tags } as unknown as Answers,
+    pool: {
+      size: 2,
+      isReady: () => true,
+      leastBusy: () => 0,
+      start: async () => {},
+      async answer(_, ticket) {
+        moved.push((ticket as { q: string }).q);
+        longHasMoved.resolve();
+        return { batches: [], outcome: new Outcome().summary };
+      },
+    },
+    divide: async () => [],
+    afterMs: undefined,
+    onFallback() {},
+    times: () => ({ cpuMs: 5000 * readings++, idleMs: 0 }),
+  });
+  const ask = (q: string) =>
+    placement.answer({ kind: 'tags', tenant: 'a', q, start: 0n, end: 1000n, limit: 1 } as AnsweredTicket, {
+      outcome: new Outcome(),
+      signal: new AbortController().signal,
+    });
+  await Promise.all([ask('long'), ask('cheap')]);
+  expect(moved).toEqual(['long']);
 });

@@ -3,6 +3,7 @@
 // reasons.
 
 import { addAbortListener } from 'node:events';
+import { orAfter } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import { taskOf } from '@signaldb/runtime/scheduler';
@@ -12,7 +13,7 @@ import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from '
 import { panelKeyOf } from '../query/ticket-keys.ts';
 import type { DivisionRequest } from '../tables/divide-times.ts';
 import { RestartError, restarting } from '../tables/restarts.ts';
-import { BusyClock, type ThreadTimes } from './busy-clock.ts';
+import { BusyClock, checkMs, type ThreadTimes } from './busy-clock.ts';
 import type { ThreadPool } from './thread-pool.ts';
 
 export interface PlacementOptions {
@@ -89,7 +90,11 @@ export class QueryPlacement {
     const task = taskOf(run.signal).follow(cancel.signal);
     this.#queriesOnMain++;
     using _counted = { [Symbol.dispose]: () => void this.#queriesOnMain-- };
-    const clock = new BusyClock(times, () => (task.isHeld ? Infinity : Math.min(this.#queriesOnMain, sharersMax)));
+    let hasShared = false;
+    const clock = new BusyClock(times, () => {
+      hasShared ||= this.#queriesOnMain > 1;
+      return task.isHeld ? Infinity : Math.min(this.#queriesOnMain, sharersMax);
+    });
     let mayMove = true;
     const stayOnMainThread = (): void => {
       mayMove = false;
@@ -104,7 +109,10 @@ export class QueryPlacement {
       const result = (await clock.until(afterMs ?? ms, work)) ?? (mayMove ? undefined : work);
       return result ?? (isHalfDone ? clock.until(afterMs ?? halfDoneFactor * ms, work) : undefined);
     };
-    const early = await runFor(moveAfterMs(pool.size, 'warm'));
+    const shortestMs = afterMs ?? moveAfterMs(pool.size, 'warm');
+    let early = await runFor(shortestMs);
+    // The clock may have counted the time of others. In a thread, a cheap query would wait behind the longest ones.
+    while (!early && hasShared && task.usedMs < shortestMs) early = await orAfter(work, checkMs);
     if (early) return early;
 
     const { threads } = await plan();
