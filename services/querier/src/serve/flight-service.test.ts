@@ -1,11 +1,14 @@
 import { once } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import type { CallContext } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
-import { queryStream, ticketMessage } from '@signaldb/protocol';
+import { divideTimes, queryStream, ticketMessage } from '@signaldb/protocol';
 import { MemoryBudget } from '@signaldb/runtime';
+import { taskOf } from '@signaldb/runtime/scheduler';
 import { querierConfig } from '../config.ts';
 import { createFlightService, type FlightServiceOptions } from './flight-service.ts';
+import { QuerySlots } from './query-slots.ts';
 
 it('counts a query as ended when its caller stops reading', async () => {
   const ends: string[] = [];
@@ -80,4 +83,36 @@ it.each([
   };
   await expect(readAll()).rejects.toMatchObject({ code: Status.PERMISSION_DENIED });
   expect(answered).toEqual(['1', '2']);
+});
+
+it('offers no division of a query while heavy ones wait for a slot', async () => {
+  const config = querierConfig.parse({});
+  const slots = new QuerySlots(config, 1);
+  const metrics = { started: () => () => {} };
+  const service = createFlightService({
+    config,
+    slots,
+    metrics,
+    divide: async () => [5n],
+  } as unknown as FlightServiceOptions);
+  const { signal } = new AbortController();
+  async function borders() {
+    const body = divideTimes.request.encode({ tenant: 'a', signal: 'logs', start: 0n, end: 10n, parts: 2 });
+    const results = service.doAction!({ type: divideTimes.type, body }, { signal } as CallContext);
+    return divideTimes.result.parse((await results[Symbol.asyncIterator]().next()).value).borders;
+  }
+  const ended = Promise.withResolvers<void>();
+  const runHeavy = () =>
+    slots.run({ kind: 'promql', tenant: 'a', q: 'up' }, { signal, limitMs: 60_000 }, (own) =>
+      taskOf(own).runElsewhere(() => ended.promise),
+    );
+  const running = [runHeavy()];
+  await nextTurn();
+  expect(await borders()).toEqual([5n]);
+  running.push(runHeavy());
+  await nextTurn();
+  expect(await borders()).toEqual([]);
+  ended.resolve();
+  await Promise.all(running);
+  expect(await borders()).toEqual([5n]);
 });

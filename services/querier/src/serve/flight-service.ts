@@ -84,7 +84,8 @@ export function createFlightService(given: FlightServiceOptions): QuerierService
         timed(options, 'plan', signal, () => sql.plan(request, signal)),
       ),
       actionHandler(divideTimes, async (request, { signal }) => ({
-        borders: await timed(options, 'divide', signal, () => options.divide(request)),
+        // In an overload every query is slow, and parts would only repeat its work on queriers that have no time left.
+        borders: options.slots?.hasWaiting ? [] : await timed(options, 'divide', signal, () => options.divide(request)),
       })),
       actionHandler(countRawHours, (request) => options.countRawHours(request)),
       actionHandler(checkReady, async () => {

@@ -50,6 +50,11 @@ export class QuerySlots {
     });
   }
 
+  /** Whether any heavy query waits for a slot. */
+  get hasWaiting(): boolean {
+    return this.#slots.hasWaiting;
+  }
+
   /** Runs a query once or twice, each time with the signal of a task. @throws GrpcError RESOURCE_EXHAUSTED */
   async run<T>(ticket: DescribedTicket, bounds: QueryBounds, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const key = panelKeyOf(ticket, withoutNumbers);

@@ -43,6 +43,11 @@ export class Slots {
     this.#host = host;
   }
 
+  /** Whether any query waits for a slot. */
+  get hasWaiting(): boolean {
+    return !this.#queue.isEmpty;
+  }
+
   /** Resolves to a slot. Undefined if the wait or the line is too long, or if the signal has aborted. */
   async take(request: SlotRequest): Promise<Disposable | undefined> {
     const account = this.#ledger.account(['', ...request.sources, request.panel ?? '']);
