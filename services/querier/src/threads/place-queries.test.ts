@@ -5,6 +5,7 @@ import { encodePromqlResult } from '@signaldb/protocol';
 import { taskOf } from '@signaldb/runtime/scheduler';
 import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
+import { checkMs } from './busy-clock.ts';
 import { type PlacementOptions, QueryPlacement } from './place-queries.ts';
 
 /** The query `long` keeps the main thread busy until it is cancelled, or a thread has failed to start. */
@@ -143,16 +144,10 @@ it('moves a query sooner to threads that have run its kind, unless it has to sta
   expect(await ask({ cpuMs: 9000, stays: true })).toBe(0);
 });
 
-it('moves only the query that has worked, not one that has waited beside it', async () => {
+/** Queries of one main thread, which `tags` answers. */
+function sharing(tags: (ticket: { q: string }, run: QueryRun) => Promise<never[]>, times: PlacementOptions['times']) {
   const moved: string[] = [];
-  const longHasMoved = Promise.withResolvers<void>();
-  let readings = 0;
-  async function tags({ q }: { q: string }, { signal }: QueryRun) {
-    taskOf(signal).usedMs = q === 'long' ? 5000 : 150;
-    if (q === 'long') await once(signal, 'abort');
-    else await longHasMoved.promise.then(() => sleep(100));
-    return [];
-  }
+  const firstMove = Promise.withResolvers<void>();
   const placement = new QueryPlacement({
     answers: { tags } as unknown as Answers,
     pool: {
@@ -162,20 +157,64 @@ it('moves only the query that has worked, not one that has waited beside it', as
       start: async () => {},
       async answer(_, ticket) {
         moved.push((ticket as { q: string }).q);
-        longHasMoved.resolve();
+        firstMove.resolve();
         return { batches: [], outcome: new Outcome().summary };
       },
     },
     divide: async () => [],
     afterMs: undefined,
     onFallback() {},
-    times: () => ({ cpuMs: 5000 * readings++, idleMs: 0 }),
+    times: times!,
   });
   const ask = (q: string) =>
     placement.answer({ kind: 'tags', tenant: 'a', q, start: 0n, end: 1000n, limit: 1 } as AnsweredTicket, {
       outcome: new Outcome(),
       signal: new AbortController().signal,
     });
-  await Promise.all([ask('long'), ask('cheap')]);
+  return { ask, moved, firstMove: firstMove.promise };
+}
+
+it('moves only the query that has worked, not one that has waited beside it', async () => {
+  let cpuMs = 0;
+  const { ask, moved, firstMove } = sharing(
+    async ({ q }, { signal }) => {
+      taskOf(signal).usedMs = q === 'long' ? 5000 : 150;
+      if (q === 'long') await once(signal, 'abort');
+      else await firstMove.then(() => sleep(100));
+      return [];
+    },
+    () => ({ cpuMs, idleMs: 0 }),
+  );
+  const asked = [ask('cheap'), ask('long')];
+  cpuMs = 60_000;
+  await Promise.all(asked);
   expect(moved).toEqual(['long']);
+});
+
+it('charges a query only its part of the time in which it has waited beside others', async () => {
+  let [cpuMs, readings] = [0, 0];
+  const othersEnd = Promise.withResolvers<void>();
+  const lastEnds = Promise.withResolvers<void>();
+  let last: { usedMs: number } | undefined;
+  const { ask, moved } = sharing(
+    async ({ q }, { signal }) => {
+      if (q === 'last') last = taskOf(signal);
+      await (q === 'last' ? lastEnds : othersEnd).promise;
+      return [];
+    },
+    () => {
+      readings++;
+      return { cpuMs, idleMs: 0 };
+    },
+  );
+  const asked = [ask('last'), ask('a'), ask('b')];
+  // The timers of the clocks are shorter, so they fire first.
+  for (cpuMs of [1800, 9000]) await sleep(2 * checkMs);
+  othersEnd.resolve();
+  await Promise.all(asked.slice(1));
+  last!.usedMs = 600;
+  for (readings = 0; readings < 4 && moved.length === 0; ) await setImmediate();
+  lastEnds.resolve();
+  await asked[0];
+  expect(moved).toEqual([]);
 });

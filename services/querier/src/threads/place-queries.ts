@@ -112,7 +112,10 @@ export class QueryPlacement {
     const shortestMs = afterMs ?? moveAfterMs(pool.size, 'warm');
     let early = await runFor(shortestMs);
     // The clock may have counted the time of others. In a thread, a cheap query would wait behind the longest ones.
-    while (!early && hasShared && task.usedMs < shortestMs) early = await orAfter(work, checkMs);
+    while (!early && hasShared && task.usedMs < shortestMs) {
+      early = await orAfter(work, checkMs);
+      clock.readMs();
+    }
     if (early) return early;
 
     const { threads } = await plan();
