@@ -64,7 +64,9 @@ class Log {
     this.client = client;
     const epoch = ++this.epoch;
     const stream = openStream(client, { logId: this.logId, epoch });
-    await stream.opened;
+    // Once the log has moved on or is closed, its stream may fail.
+    await stream.opened.catch((error) => (epoch === this.epoch ? Promise.reject(error) : undefined));
+    if (epoch !== this.epoch) return stream.breakOff();
     const committed = await committedLsn(this.logId);
     if (epoch !== this.epoch) return stream.breakOff();
     stream.send(...this.#rows.filter(({ lastLsn }) => lastLsn > committed));
