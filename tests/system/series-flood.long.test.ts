@@ -76,7 +76,7 @@ describe.each(['one', 'five'] as const)('long labels in %s process(es)', (proces
     expect(status).toMatch(/live_series +1\n.*tenant "flood". The label "url" of the metric "requests_total"/s);
 
     await command('tenant', 'delete', 'flood', '--yes', '--quiet-ms', '0', '--store-url', cluster.store);
-    await until(async () => (await seriesInWriter()) === small + 100, 'the memory', 60_000);
+    await until(seriesInWriter, (series) => series === small + 100);
     const { data } = await prometheusClientOf(cluster.ports, 'small').ask('query', { query: 'count(requests_total)' });
     expect(data.result[0].value[1]).toBe(`${small}`);
   }, 180_000);

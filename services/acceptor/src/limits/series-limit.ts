@@ -60,11 +60,12 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
   });
   /** By tenant, the series that were rejected since the last sweep. */
   const samples = new Map<string, LabelSample>();
+  const forgetDeleted = deletedTenantsForgetter(registry, options);
   const timer = setInterval(() => {
     registry.sweep();
     samples.clear();
+    if (registry.live > 0) void forgetDeleted();
   }, sweepIntervalMs).unref();
-  const forgetDeleted = deletedTenantsForgetter(registry, options);
   let isShort = false;
   let { replacements } = registry;
   /** The last few readings, because scrapes and commits come in bursts. */
@@ -89,6 +90,7 @@ export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
       return positions;
     },
     takeMemory(memory) {
+      if (memory.isShort && !isShort) void forgetDeleted();
       isShort = memory.isShort;
       if (options.followsMemory) registry.fullTenants = new Set(memory.fullTenants);
     },
@@ -131,7 +133,10 @@ function reasonOf(registry: SeriesRegistry, tenant: string): string {
   return `${cause}, so samples of new series are rejected. Send fewer series, or ask the operator to raise memory.bytesMax, from which the limit follows`;
 }
 
-/** Returns a function that forgets the series of the tenants that have left the catalog since its last call. */
+/**
+ * Returns a function that forgets the series of the tenants that have left the catalog since its last call. One that it
+ * has never seen there may be new, and has to keep counting.
+ */
 function deletedTenantsForgetter(
   registry: SeriesRegistry,
   { catalog, logger }: SeriesLimitOptions,
