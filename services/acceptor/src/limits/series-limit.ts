@@ -134,8 +134,8 @@ function reasonOf(registry: SeriesRegistry, tenant: string): string {
 }
 
 /**
- * Returns a function that forgets the series of the tenants that have left the catalog since its last call. One that it
- * has never seen there may be new, and has to keep counting.
+ * Returns a function that lists the catalog's tenants, and forgets the series of those that the previous listing had and
+ * this one lacks. A tenant that was never listed may just be new, so its series still count towards the limit.
  */
 function deletedTenantsForgetter(
   registry: SeriesRegistry,
