@@ -1,5 +1,6 @@
 import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
 import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
+import { threadScheduler } from '@signaldb/runtime/scheduler';
 import { createAcceptor } from './acceptor.ts';
 import { acceptorConfig } from './config.ts';
 import { walCommands } from './wal/wal-commands.ts';
@@ -18,6 +19,7 @@ await runService({
   // The acceptor passes its rows on before it ends. The remaining time is for the delay before that, and for closing.
   shutdownMs: ({ acceptor }) => Math.max(9000, acceptor.stopDelayMs + acceptor.drainMsMax + 4000),
   async start(context) {
+    threadScheduler.reserveCores();
     const deps = { ...openDataDir(context), ...enterCluster(context) };
     const { shutdown, config } = context;
     const acceptor = shutdown.add('acceptor', await createAcceptor({ ...deps, config: config.acceptor }));

@@ -1,6 +1,7 @@
 import { clusterConfig, enterCluster } from '@signaldb/access/enter-cluster';
 import { openWarehouse, storeConfig } from '@signaldb/object-store';
 import { defineConfig, openDataDir, path, runService } from '@signaldb/runtime';
+import { threadScheduler } from '@signaldb/runtime/scheduler';
 import { querierConfig } from './config.ts';
 import { createQuerier, querierStopMs } from './create-querier.ts';
 
@@ -15,6 +16,7 @@ await runService({
   }),
   shutdownMs: ({ querier }) => querierStopMs(querier),
   async start(context) {
+    threadScheduler.reserveCores();
     const deps = { ...openDataDir(context), ...openWarehouse(context), ...enterCluster(context) };
     const querier = context.shutdown.add('querier', await createQuerier({ ...deps, config: context.config.querier }));
     context.whenIdle(querier.preload, (signal) => querier.warmUp({ signal }));

@@ -42,6 +42,10 @@ export class FairQueue<T extends Queued> {
     return true;
   }
 
+  some(isWanted: (item: T) => boolean): boolean {
+    return this.#lines.values().some((line) => line.some(isWanted));
+  }
+
   /** The next item, among the lines whose oldest one meets a condition. */
   first(isWanted: (item: T) => boolean): T | undefined {
     let best: T | undefined;

@@ -6,6 +6,8 @@ export interface Host {
   now(): number;
   /** The thread's CPU time. */
   busyMs(): number;
+  /** For how long its event loop has had nothing to do. In the remaining time, it has waited for a core. */
+  idleMs(): number;
   /** Calls back in the next turn of the event loop. */
   nextTurn(callback: () => void): void;
   /** Calls back when all promises have run as far as they can, before the event loop turns. */
@@ -16,6 +18,7 @@ export interface Host {
 // A test's fake timers must not reach the scheduler, which outlives them.
 const [immediate, timeout, { nextTick, threadCpuUsage }] = [setImmediate, setTimeout, process];
 const now = performance.now.bind(performance);
+const { nodeTiming } = performance;
 /** Reading the CPU time is a system call. */
 const readMsMin = 0.25;
 let read = { atMs: -Infinity, cpuMs: 0 };
@@ -30,6 +33,7 @@ export const threadHost: Host = {
     }
     return read.cpuMs;
   },
+  idleMs: () => nodeTiming.idleTime,
   nextTurn: (callback) => void immediate(callback),
   afterPromises: (callback) => void Promise.resolve(callback).then(nextTick),
   after: (ms, callback) => timeout(callback, ms),

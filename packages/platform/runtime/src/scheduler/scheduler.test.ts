@@ -92,6 +92,67 @@ it.each([1, 10, 100])('shares the thread equally with turns of the event loop th
   expect(rule.usedMs / 2000).toBeCloseTo(0.5, 1);
 });
 
+describe('a separate service', () => {
+  /** Returns the shares of a core that a storm has used and that the thread has left idle. */
+  async function storm(path: TaskPath, waitPerWork: number, clients = 20) {
+    const { host, scheduler, source } = simulate();
+    scheduler.reserveCores();
+    host.waitPerWork = waitPerWork;
+    const seen = source(path, { clients, costMs: 50 });
+    const calm = (['rules', 'lines', 'queries'] as const).map((name) =>
+      source([name, 'calm'], { costMs: 1, pauseMs: 500 }),
+    );
+    await host.run(20_000);
+    return {
+      used: seen.usedMs / 20_000,
+      idle: host.idleMs() / 20_000,
+      calmMs: Math.max(...calm.map((c) => c.worstMs)),
+    };
+  }
+
+  describe.each(['surges', 'heavyQueries', 'queries'] as const)('in a storm of %s', (name) => {
+    it('leaves time to others while it waits for a core, and delays no bystander', async () => {
+      const { used, idle, calmMs } = await storm([name, 'a'], 3);
+      expect(idle).toBeGreaterThan(0.4);
+      expect(used).toBeGreaterThan(0.06);
+      expect(calmMs).toBeLessThan(400);
+    });
+
+    it('takes all that it gets of half a core', async () => {
+      expect((await storm([name, 'a'], 0.9)).idle).toBeLessThan(0.01);
+    });
+  });
+
+  it.each([
+    ['a single heavy query', 'heavyQueries', 1],
+    ['rules', 'rules', 20],
+    ['usual writes', 'lines', 20],
+  ] as const)('never lets %s rest', async (_, name, clients) => {
+    expect((await storm([name, 'a'], 3, clients)).idle).toBeLessThan(0.01);
+  });
+
+  it('goes on with a storm however long it waits for a core', async () => {
+    expect((await storm(['heavyQueries', 'a'], 20)).used).toBeGreaterThan(0.01);
+  });
+});
+
+it('keeps a turn short when many queries wake at once', async () => {
+  const { host, taskFor } = simulate();
+  const barrier = host.sleep(10);
+  let done = 0;
+  for (let i = 0; i < 30; i++)
+    void (async (task) => {
+      await barrier;
+      for (let step = 0; step < 9; step++) await task.pause().then(() => host.work(1));
+      done++;
+    })(taskFor(['queries', 'a']));
+  let rule = Infinity;
+  host.after(11, () => (rule = host.now()));
+  await host.run(1000);
+  expect(done).toBe(30);
+  expect(rule).toBeLessThan(60);
+});
+
 it('is overloaded only for the heaviest sources of a class, and not by a stall', async () => {
   const { host, scheduler, source, taskFor } = simulate();
   const paths: TaskPath[] = [

@@ -1,4 +1,5 @@
 // Shares a thread by weighted fair queueing: docs/design/priorities.md.
+import { CoreReserve } from './core-reserve.ts';
 import { FairQueue, type Queued } from './fair-queue.ts';
 import { type Host, threadHost } from './host.ts';
 import { type Account, compareAccounts, Ledger } from './ledger.ts';
@@ -25,6 +26,8 @@ export interface Scheduled {
   readonly account: Account;
   /** Only one exclusive task can be under way. */
   readonly isExclusive: boolean;
+  /** Whether it is of the work that storms are made of: see `CoreReserve`. */
+  readonly mayRest: boolean;
   /** While this is false, it and the tasks behind it in its line are passed over. */
   isReady(): boolean;
   /** Adds time that it has used. */
@@ -47,6 +50,9 @@ const stepMsMax = 100;
 const shortTurnMs = 8;
 const readyCheckMs = 10;
 
+/** Surges and queries have a lower weight than the event loop. */
+const isLow = (account: Account): boolean => account[0]!.weight < loopWeight;
+
 /** Gives out slices of a thread. Between them, the event loop serves I/O, timers and probes. */
 export class Scheduler {
   readonly host: Host;
@@ -56,6 +62,7 @@ export class Scheduler {
   /** The exclusive task that is under way. */
   holder: Scheduled | undefined;
   readonly #queue = new FairQueue<Waiting>();
+  #reserve: CoreReserve | undefined;
   #waitingHolder: Waiting | undefined;
   #isTurning = false;
   #readyCheck: Disposable | undefined;
@@ -64,6 +71,8 @@ export class Scheduler {
   /** The time of the event loop's last turn, and of the slices since. */
   #turnMs = 0;
   #slicesMs = 0;
+  /** What tasks have used outside of their slices since then. */
+  #unslicedMs = 0;
   /** Waits are measured by this clock, which leaves out stalls. */
   #waitClockMs = 0;
   #steppedMs = 0;
@@ -73,9 +82,22 @@ export class Scheduler {
     this.host = host;
   }
 
+  /** Call this in a separate service. Its storms then leave a part of shared cores to the other services. */
+  reserveCores(): void {
+    this.#reserve = new CoreReserve(this.host);
+  }
+
   /** Whether any task waits. */
   get isBusy(): boolean {
     return !this.#queue.isEmpty;
+  }
+
+  /**
+   * Whether a task has to wait for a slice, although it has time left. Many may wake at once, such as at the end of a read
+   * barrier, and their remainders would add up to one long turn.
+   */
+  hasToYield(task: Scheduled): boolean {
+    return this.#unslicedMs >= shortTurnMs && task !== this.running && isLow(task.account);
   }
 
   /** Whether new work would stand behind some of its class that has waited for over `waitMs`. */
@@ -91,6 +113,7 @@ export class Scheduler {
     const nowMs = this.host.busyMs();
     const ms = Math.max(0, nowMs - this.#measuredMs);
     this.#measuredMs = nowMs;
+    if (task && task !== this.running) this.#unslicedMs += ms;
     if (ms > 0) task?.charge(task === this.running ? ms : Math.min(ms, stepMsMax / 4));
   }
 
@@ -131,7 +154,7 @@ export class Scheduler {
 
   readonly #onTurn = (): void => {
     const ms = this.#step();
-    this.#slicesMs = 0;
+    this.#slicesMs = this.#unslicedMs = 0;
     this.#turnMs = ms;
     this.measure(undefined);
     for (let late = this.#late(); late && this.#queue.delete(late); late = this.#late()) late.resume(false);
@@ -148,6 +171,9 @@ export class Scheduler {
     const ms = this.#step();
     this.#slicesMs += ms;
     this.#creditMs -= (ms * loopWeight) / this.#queue.weightWith(this.running!.account);
+    // The holder's slices keep others waiting, so it rests when it is done.
+    if (this.running!.mayRest && this.running !== this.holder)
+      this.#reserve?.afterSlice(this.#queue.some(({ task, account }) => isLow(account) && task !== this.running));
     this.running = undefined;
     this.#next();
   };
@@ -155,8 +181,9 @@ export class Scheduler {
   #next(): void {
     const isLong = this.#slicesMs >= shortTurnMs;
     const isOver = this.#creditMs <= 0 || (isLong && this.#slicesMs >= this.#turnMs);
+    const isResting = this.#reserve?.isResting;
     const mayRun = ({ task, account }: Waiting): boolean =>
-      (!isLong || account[0]!.weight >= loopWeight) && (task === this.holder || task.isReady());
+      (!isLong || !isLow(account)) && (task === this.holder || (!(isResting && task.mayRest) && task.isReady()));
     const first = isOver ? undefined : this.#queue.first(mayRun);
     if (!first && (isOver || isLong) && this.isBusy) {
       this.host.nextTurn(this.#onTurn);

@@ -59,6 +59,11 @@ export class Task implements Scheduled {
     return this.#path[0] === 'rules' ? this.#path.at(-1) : undefined;
   }
 
+  get mayRest(): boolean {
+    const { weight, sliceMs } = workClasses[this.workClass];
+    return this.workClass === 'queries' ? this.usedMs >= sliceMs : weight < workClasses.queries.weight;
+  }
+
   isReady(): boolean {
     return this.#options.isReady?.() ?? true;
   }
@@ -123,7 +128,7 @@ export class Task implements Scheduled {
 
   #isSliceUsed(): boolean {
     this.#scheduler.measure(this);
-    return this.#sliceUsedMs >= workClasses[this.#path[0]].sliceMs;
+    return this.#sliceUsedMs >= workClasses[this.#path[0]].sliceMs || this.#scheduler.hasToYield(this);
   }
 
   async #wait(): Promise<void> {

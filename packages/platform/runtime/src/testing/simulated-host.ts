@@ -4,7 +4,10 @@ import { type Host, threadHost } from '../scheduler/host.ts';
 /** An event loop whose clock moves only when a test says that work takes time. */
 export class SimulatedHost implements Host {
   readonly afterPromises = threadHost.afterPromises;
+  /** For how long the thread waits for a core, for each millisecond of work. */
+  waitPerWork = 0;
   #nowMs = 0;
+  #busyMs = 0;
   #idleMs = 0;
   readonly #timers = new Set<{ readonly atMs: number; readonly callback: () => void }>();
   readonly #immediates: (() => void)[] = [];
@@ -14,7 +17,11 @@ export class SimulatedHost implements Host {
   }
 
   busyMs(): number {
-    return this.#nowMs - this.#idleMs;
+    return this.#busyMs;
+  }
+
+  idleMs(): number {
+    return this.#idleMs;
   }
 
   nextTurn(callback: () => void): void {
@@ -28,7 +35,8 @@ export class SimulatedHost implements Host {
   }
 
   work(ms: number): void {
-    this.#nowMs += ms;
+    this.#busyMs += ms;
+    this.#nowMs += ms * (1 + this.waitPerWork);
   }
 
   sleep(ms: number): Promise<void> {
