@@ -36,7 +36,7 @@ describe('SharedBarrier', () => {
     asked[0]!.answer();
     await turn();
     expect(asked.map(({ request }) => request).slice(1)).toEqual([of('a', ['traces', 'logs'], 1n, 9n)]);
-    const fourth = barrier.tail(of('a', ['traces']));
+    const fourth = barrier.tail(of('a', ['traces'], 1n, 2n));
     const tail = { files: [], gaps: [{ reason: 'x' }] };
     asked[1]!.answer(tail);
     expect(await second).toBe(tail);
@@ -45,7 +45,7 @@ describe('SharedBarrier', () => {
     asked[2]!.answer();
     expect(await fourth).not.toBe(tail);
     await turn();
-    void barrier.tail(of('a', ['traces']));
+    void barrier.tail(of('a', ['traces'], 1n, 2n));
     expect(asked).toHaveLength(4);
   });
 
@@ -61,8 +61,15 @@ describe('SharedBarrier', () => {
 
   it('lets no query of the past wait for one of the present', () => {
     const { asked, barrier } = scripted();
-    void barrier.tail(of('a', ['traces']));
+    void barrier.tail(of('a', ['traces'], 1n));
     void barrier.tail(of('a', ['traces'], 1n, 2n));
+    expect(asked).toHaveLength(2);
+  });
+
+  it('lets no view of rules, which is for all times, wait for the barrier of panels', () => {
+    const { asked, barrier } = scripted();
+    void barrier.tail(of('a', ['metrics_sum'], 1n, BigInt(Date.now()) * 1_000_000n));
+    void barrier.tail(of('a', ['metrics_sum']));
     expect(asked).toHaveLength(2);
   });
 

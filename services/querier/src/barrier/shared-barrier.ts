@@ -82,7 +82,9 @@ const pastMs = 600_000;
 export const isPast = ({ times: { max } }: TailRequest): boolean =>
   max !== undefined && max < BigInt(Date.now() - pastMs) * nsPerMs;
 
-const keyOf = (request: TailRequest): string => `${request.tenant} ${request.batches ?? false} ${isPast(request)}`;
+/** The views of rules are for all times, so they don't wait for a barrier of panels to end. */
+const keyOf = (request: TailRequest): string =>
+  `${request.tenant} ${request.batches ?? false} ${isPast(request)} ${isForAllTimes(request)}`;
 
 /** A request for the rows of two requests with the same key. */
 const joined = (a: TailRequest, b: TailRequest): TailRequest => ({
