@@ -31,14 +31,14 @@ const keyOf = ({ tenant, signal, origin }: Write): string => `${tenant} ${signal
 
 /** Lets tenants, then their signals and senders, take turns by the time that their requests cost. */
 export class WriteTurns {
-  readonly #backlog: Pick<WriterBacklog, 'hasRoom'> | undefined;
+  readonly #backlog: Pick<WriterBacklog, 'hasRoom' | 'rejected'> | undefined;
   readonly #scheduler: Scheduler;
   readonly #rates: UsualRates;
   /** When a large request of a surge last had its turn. */
   #surgeMs = 0;
   #smallWaiting = 0;
 
-  constructor(backlog?: Pick<WriterBacklog, 'hasRoom'>, scheduler: Scheduler = threadScheduler) {
+  constructor(backlog?: Pick<WriterBacklog, 'hasRoom' | 'rejected'>, scheduler: Scheduler = threadScheduler) {
     this.#backlog = backlog;
     this.#scheduler = scheduler;
     this.#rates = new UsualRates(() => scheduler.host.now());
@@ -68,6 +68,7 @@ export class WriteTurns {
 
   #reject(write: Write): never {
     this.#rates.noteOverload();
+    this.#backlog?.rejected();
     const sender = JSON.stringify((write.origin ?? '').slice(0, 100));
     throw new Refusal(
       'busy',

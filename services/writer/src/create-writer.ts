@@ -41,6 +41,7 @@ import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
 import { CommitSlots } from './pacing/commit-slots.ts';
 import { Crowding } from './pacing/crowding.ts';
+import { Overload } from './pacing/overload.ts';
 import { type HandOver, watchHandOver } from './receive/hand-over.ts';
 import { LogRegistry } from './receive/log-registry.ts';
 import { type LostLogs, startLostLogs } from './receive/lost-logs.ts';
@@ -164,6 +165,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       }),
       setAsideFiles: new SetAsideFiles(store, (hasAny) => copies?.noteSetAside(hasAny)),
       memory: new ByteBudget(config.memoryBytesMax),
+      overload: new Overload(),
       crowding: new Crowding(0.4 * config.memoryBytesMax),
       guard: memory.guard,
       hasAcceptor: inproc !== undefined,

@@ -14,6 +14,7 @@ import type { WriterMetrics } from './metrics.ts';
 import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { CommitSlots } from './pacing/commit-slots.ts';
 import type { Crowding } from './pacing/crowding.ts';
+import type { Overload } from './pacing/overload.ts';
 import type { Successes } from './pacing/retry-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
 import type { RepeatWindow } from './rows/repeat-window.ts';
@@ -50,6 +51,8 @@ export interface WriterContext {
   readonly memory: ByteBudget;
   /** The part of that memory which waits for the encoder. */
   readonly crowding: Crowding;
+  /** What acceptors have said about their load. */
+  readonly overload: Overload;
   /** Says when the memory of the whole process is short. */
   readonly guard: Pick<MemoryGuard, 'isShort' | 'room'>;
   /** Whether the acceptor is in this process. It then slows ingest when memory is short. */
@@ -96,4 +99,5 @@ export type MaintenanceContext = FilesContext &
     readonly jobs: FileJobs;
     readonly database: SortDatabase;
     readonly deletions: Deletions;
+    readonly overload?: Pick<Overload, 'postponesWork'>;
   };

@@ -67,6 +67,8 @@ export const logStreamMessage = requestMessage(
         throughLsn: count,
         /** Of the numberings up to `last`, only the `current` ones will be used again. */
         numberings: fields({ current: z.array(count), last: count }).optional(),
+        /** Whether the acceptor has just rejected a request for lack of time. */
+        isOverloaded: z.boolean().optional(),
       }),
     },
     // Acceptors of older versions don't send the kind.

@@ -56,3 +56,22 @@ it('keeps its stream while no control plane could assign the WAL to another writ
   controlPlane.isAway = false;
   await until(() => second.writer.streams === 1, 'the WAL has moved');
 });
+
+it('tells the writer when it has rejected a request for lack of time', async () => {
+  await using harness = disposable(await createHarness('inproc'));
+  const { writer } = await harness.startWriter();
+  const acceptor = await harness.start();
+  const reports = () => writer.messages.filter((message) => message.kind === 'through' && message.isOverloaded);
+  await acceptor.otlp.traces(['calm']);
+  await until(() => writer.rows.length === 1, 'the first span is committed');
+  expect(reports()).toEqual([]);
+  writer.stall();
+  const send = (i: number) => acceptor.otlp.traces([`${i}`.padEnd(1 << 20, 'x')]);
+  await send(0);
+  await pause(200);
+  const outcomes = await Promise.all([1, 2, 3, 4, 5, 6].map((i) => send(i).catch(({ details }) => details)));
+  expect(outcomes).toContainEqual(expect.stringContaining('among the heaviest'));
+  writer.resume();
+  await acceptor.otlp.traces(['after']);
+  await until(() => reports().length > 0, 'the writer has been told');
+});

@@ -204,6 +204,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
         committedLsn: () => progress.reached('iceberg_committed'),
         cutsAfter: o.cutsAfter,
         isAwaited: progress.isAwaited,
+        isOverloaded: () => o.backlog?.hasRejected ?? false,
         signal: AbortSignal.any([stop.signal, moved.signal]),
         openMsMax: o.openMsMax ?? 10_000,
         onOpen: (marks) => {

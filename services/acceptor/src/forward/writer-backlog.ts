@@ -2,6 +2,8 @@
 const windowMs = 300;
 /** A writer that receives nothing for so long is unavailable, and the WAL takes what arrives: at last, a surge too. */
 const [silentMsMax, surgeSilentMsMax] = [3000, 10_000];
+/** For so long, the writer is told of a rejection. */
+const rejectedMsMax = 5000;
 /** While a writer catches up, new requests may use this share of its speed. */
 const newShare = 3 / 4;
 
@@ -22,6 +24,7 @@ export class WriterBacklog {
   #flushedLsn = 0;
   #isBroken = false;
   #crowdedMs = Number.NEGATIVE_INFINITY;
+  #rejectedMs = Number.NEGATIVE_INFINITY;
 
   /** @param flush sends the rows that wait for their batch to fill */
   constructor(windowBytes: number, flush: () => void, now: () => number = () => performance.now()) {
@@ -56,6 +59,16 @@ export class WriterBacklog {
   /** Call this when the stream to the writer has broken. */
   disconnected(): void {
     this.#isBroken = true;
+  }
+
+  /** Call this when a request was rejected because it got no turn. */
+  rejected(): void {
+    this.#rejectedMs = this.#now();
+  }
+
+  /** Whether that has just happened. The writer then postpones work. */
+  get hasRejected(): boolean {
+    return this.#now() - this.#rejectedMs < rejectedMsMax;
   }
 
   /** Call this when the writer says that its encoder is behind, or no longer. */

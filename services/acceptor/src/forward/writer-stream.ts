@@ -23,6 +23,8 @@ export interface WriterStreamOptions {
   readonly cutsAfter: (lsn: number, signal: AbortSignal, isNumbered: boolean) => AsyncIterable<Cut>;
   /** Whether a client waits for rows that were written to a table at this LSN or later. */
   readonly isAwaited: (tableUuid: string, sinceLsn: number) => boolean;
+  /** Whether the acceptor has just rejected a request for lack of time. */
+  readonly isOverloaded?: () => boolean;
   /** Ends the stream. */
   readonly signal: AbortSignal;
   readonly openMsMax: number;
@@ -69,10 +71,15 @@ export async function streamToWriter(o: WriterStreamOptions): Promise<void> {
       const committedLsn = o.committedLsn();
       // A reader's barrier waits at the writer until it has received everything up to the WAL's end. So the writer has
       // to know which records won't be sent.
-      if (committedLsn > 0) yield throughLsn(committedLsn);
+      if (committedLsn > 0) yield through({ throughLsn: committedLsn });
       for await (const cut of o.cutsAfter(committedLsn, signal, isNumbered)) {
         o.onSending(cut);
         yield* messagesOf(cut, o.isAwaited, bytesOf);
+        yield through({
+          throughLsn: cut.throughLsn,
+          numberings: cut.numberings,
+          isOverloaded: o.isOverloaded?.() || undefined,
+        });
         o.onSent(cut);
       }
     } catch (error) {
@@ -139,12 +146,11 @@ function* messagesOf(
     const header = { tenant, tableName, tableUuid, firstLsn, lastLsn, runs, acceptedMs, repeatKeys, isAwaited };
     yield { batch, appMetadata: bytesOf({ kind: 'batch', ...header, numbering }) };
   }
-  yield throughLsn(cut.throughLsn, cut.numberings);
 }
 
-/** Everything up to this LSN has been sent. */
-function throughLsn(lsn: number, numberings?: Cut['numberings']): FlightMessage {
-  return { appMetadata: logStreamMessage.encode({ kind: 'through', throughLsn: lsn, numberings }) };
+/** Everything up to an LSN has been sent. */
+function through(content: Omit<Extract<LogStreamMessage, { kind: 'through' }>, 'kind'>): FlightMessage {
+  return { appMetadata: logStreamMessage.encode({ kind: 'through', ...content }) };
 }
 
 /** Reads the writer's first answer, which repeats which WAL the writer took, and under which epoch. */

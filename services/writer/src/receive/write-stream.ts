@@ -143,6 +143,7 @@ async function receive(
     if (batch) metrics.arrow.deserialized(performance.now() - beganMs + (decodingMsOf(batch) ?? 0));
     if (message.kind === 'through') {
       if (message.numberings) heads.keepNumberings(log.ended, message.numberings);
+      if (message.isOverloaded) streams.context.overload.report();
       log.receivedThrough(message.throughLsn);
     } else if (message.kind === 'series' && batch) {
       let row = 0;

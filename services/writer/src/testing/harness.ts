@@ -10,7 +10,14 @@ import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-p
 import { createLocalStore, type ObjectStat, type ObjectStore, watchStore } from '@signaldb/object-store';
 import { createFaultyStore, type FaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { type ClusterState, emptyClusterState, type ServiceInfo } from '@signaldb/protocol';
-import { createLogger, createMetrics, createReadiness, type Logger, type MemoryBudget } from '@signaldb/runtime';
+import {
+  createLogger,
+  createMetrics,
+  createReadiness,
+  type Logger,
+  type MemoryBudget,
+  type Metrics,
+} from '@signaldb/runtime';
 import { noteDrops } from '@signaldb/tables';
 import { createWriter, type Writer, type WriterConfig, writerConfig } from '../index.ts';
 import { resetTimeOfSpans } from './acceptor.ts';
@@ -40,6 +47,7 @@ export interface StartedWriter {
   readonly writer: Writer;
   readonly client: FlightClient;
   readonly dataDir: string;
+  readonly metrics: Metrics;
 }
 
 const quick: Partial<WriterConfig> = {
@@ -91,6 +99,7 @@ export async function openHarness({
     async start(config = {}, { over = 'inproc', name = `writer-${++count}`, catalog: own = catalog, memory } = {}) {
       const dataDir = join(dir, name);
       const inproc = over === 'inproc' ? createInprocNetwork() : undefined;
+      const metrics = createMetrics();
       const writer = await createWriter({
         config: { ...writerConfig.parse({}), ...quick, ...config },
         dataDir,
@@ -98,7 +107,7 @@ export async function openHarness({
         catalog: own,
         controlPlane: loneControlPlane(controlPlaneAheadMs, { logs, services }),
         logger: testLogger(),
-        metrics: createMetrics(),
+        metrics,
         readiness: createReadiness(),
         inproc,
         ...(memory && { memory }),
@@ -108,7 +117,7 @@ export async function openHarness({
         ? connectFlight('inproc://writer', { inproc })
         : connectFlight(`grpc://127.0.0.1:${writer.flightPort}`);
       started.push({ close: async () => void (await Promise.all([client.close(), writer.close()])) });
-      return { writer, client, dataDir };
+      return { writer, client, dataDir, metrics };
     },
     async files(tenant, table) {
       const { metadata } = await catalog.loadTable(tenant, table);

@@ -1,7 +1,7 @@
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import { forgetRestored } from '../../table/restored-rows.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { steps } from './steps.ts';
+import { isPostponed, steps } from './steps.ts';
 import { type Visits, warnRarely } from './visits.ts';
 
 /** How often a table without new commits is visited, because its rows and snapshots get older. */
@@ -30,6 +30,10 @@ export async function maintainTable(
     if (!(visits.isMaintainer || step.isDivided) || step.isDue?.(visit) === false) continue;
     // A step that hangs or fails is behind too.
     if (!visits.behindSinceMs.has(name)) visits.behindSinceMs.set(name, performance.now());
+    if (step.canWait && isPostponed(visit)) {
+      isSettled = false;
+      continue;
+    }
     try {
       const { hasMore, isBehind, isUnsettled } = await step.apply(visit);
       if (hasMore) visits.behind.add(name);

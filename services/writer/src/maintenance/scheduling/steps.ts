@@ -44,9 +44,15 @@ export interface Step {
   warningFor?(error: unknown): string | false;
   /** Whether the command applies it only after `deleteGraceMs`, and only if the plan has found something. */
   readonly isDeferred?: boolean;
+  /** Whether it only makes queries faster, and so waits in an overload. */
+  readonly canWait?: boolean;
   /** Whether all writers apply it to a large table, each to its own hours. */
   readonly isDivided?: boolean;
 }
+
+/** Whether steps that can wait should leave the cores to writes. The end of an import is the end of its overload. */
+export const isPostponed = ({ context, visits: { compaction } }: Visit): boolean =>
+  !compaction.isManual && !compaction.hasBurstEnded && context.overload?.postponesWork === true;
 
 /** How many groups of files are compacted at a time. */
 const groupsMax = 8;
@@ -83,12 +89,17 @@ const compaction: Step = {
     const small = await findFilesToCompact(context, table);
     return { count: small.length, bytes: totalBytes(small) };
   },
-  async apply({ context, table, visits }) {
+  async apply(visit) {
+    const { context, table, visits } = visit;
     const findLate = visits.compaction.isManual ? undefined : () => findLateFiles(context, table, visits.index);
     let groups = 0;
-    while (groups < groupsMax && (await compactTable(context, table, visits.compaction, findLate))) groups++;
+    while (groups < groupsMax && (await compactTable(context, table, visits.compaction, findLate))) {
+      if (isPostponed(visit)) return { isBehind: true, isUnsettled: true };
+      groups++;
+    }
     return { hasMore: groups === groupsMax, isUnsettled: groups > 0 || visits.compaction.awaitsIdle };
   },
+  canWait: true,
   isDivided: true,
 };
 
@@ -97,6 +108,7 @@ const traceIndex: Step = {
   apply: async ({ context, table, visits }) => ({
     hasMore: await updateTraceIndex(context, table, visits.index, visits.compaction.isManual),
   }),
+  canWait: true,
 };
 
 /** A table counts as settled if its next roll-up is further away. */
@@ -128,6 +140,7 @@ const rollUps: Step = {
     return { hasMore: dueInMs <= 0, isBehind: hasFailed, isUnsettled: dueInMs < soonMs };
   },
   warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
+  canWait: true,
   isDivided: true,
 };
 
