@@ -54,7 +54,7 @@ export function openCoverage(
     nextLsn: () => log.nextLsn,
     copiedLsn,
     flush: () => live.flush(),
-    areRequestsWaiting: () => threadScheduler.isBusy,
+    areRequestsWaiting: () => threadScheduler.isBusy && !threadScheduler.isResting,
     writerWaitMsMax: config.writerWaitMsMax,
     logger,
   });

@@ -14,7 +14,7 @@ export interface Machine {
   readText(path: string): string | undefined;
 }
 
-const thisMachine: Machine = {
+export const thisMachine: Machine = {
   totalBytes: totalmem(),
   readText(path) {
     try {

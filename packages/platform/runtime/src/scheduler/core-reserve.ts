@@ -1,3 +1,5 @@
+import type { Machine } from '../memory/default-budget.ts';
+import { measureCoreWaits, type ThreadPeriod } from './core-waits.ts';
 import type { Host } from './host.ts';
 
 /** A storm rests this many times as long as its thread's wait for a core has exceeded its work. */
@@ -6,19 +8,28 @@ const restMsMax = 300;
 /** After such a gap between two slices, there is no storm. */
 const gapMsMax = 1000;
 
+/** Whether the container's CPU limit is below one core. Its thread then waits for that limit, and a rest helps nobody. */
+export function isThrottled({ readText }: Pick<Machine, 'readText'>): boolean {
+  const ofVersion1 = (name: string) => readText(`/sys/fs/cgroup/cpu/cpu.cfs_${name}_us`);
+  const limit = readText('/sys/fs/cgroup/cpu.max')?.split(' ') ?? [ofVersion1('quota'), ofVersion1('period')];
+  const cores = Number(limit[0]) / Number(limit[1]);
+  return cores > 0 && cores < 1;
+}
+
 /**
  * The kernel divides cores among processes, whatever their classes of work. So while a thread gets less than half of a
  * core, its storm rests between slices, and leaves that time to the other services.
  */
 export class CoreReserve {
   readonly #host: Host;
-  #last = { atMs: -Infinity, busyMs: 0, idleMs: 0 };
+  readonly #measure: () => ThreadPeriod;
   /** Slices that didn't wait make up for one that does. */
   #savedMs = 0;
   #untilMs = 0;
 
   constructor(host: Host) {
     this.#host = host;
+    this.#measure = measureCoreWaits(host);
   }
 
   get isResting(): boolean {
@@ -27,13 +38,9 @@ export class CoreReserve {
 
   /** Call this after each slice of work that may rest. @param isStorm whether further surges or queries wait */
   afterSlice(isStorm: boolean): void {
-    const host = this.#host;
-    const [last, now] = [this.#last, { atMs: host.now(), busyMs: host.busyMs(), idleMs: host.idleMs() }];
-    this.#last = now;
-    const [ms, busyMs] = [now.atMs - last.atMs, now.busyMs - last.busyMs];
-    const waitedMs = ms - busyMs - (now.idleMs - last.idleMs);
+    const { ms, busyMs, waitedMs } = this.#measure();
     const restMs = isStorm && ms < gapMsMax ? restFactor * (waitedMs - busyMs) - this.#savedMs : 0;
-    this.#untilMs = now.atMs + Math.min(restMs, restMsMax);
+    this.#untilMs = this.#host.now() + Math.min(restMs, restMsMax);
     this.#savedMs = Math.max(0, Math.min(-restMs, restMsMax));
   }
 }

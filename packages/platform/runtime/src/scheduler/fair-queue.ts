@@ -43,7 +43,8 @@ export class FairQueue<T extends Queued> {
   }
 
   some(isWanted: (item: T) => boolean): boolean {
-    return this.#lines.values().some((line) => line.some(isWanted));
+    for (const line of this.#lines.values()) if (line.some(isWanted)) return true;
+    return false;
   }
 
   /** The next item, among the lines whose oldest one meets a condition. */

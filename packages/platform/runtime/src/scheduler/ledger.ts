@@ -43,6 +43,11 @@ export class Ledger {
     });
   }
 
+  /** The time that an account has used in the last few seconds. */
+  recentMs(account: Account, nowMs: number): number {
+    return useOf(account.at(-1)!, nowMs);
+  }
+
   charge(account: Account, ms: number, nowMs: number): void {
     for (const entry of account)
       entry.level = Math.log(useOf(entry, nowMs) + ms / entry.weight) + nowMs / entry.decayMs;

@@ -94,9 +94,9 @@ it.each([1, 10, 100])('shares the thread equally with turns of the event loop th
 
 describe('a separate service', () => {
   /** Returns the shares of a core that a storm has used and that the thread has left idle. */
-  async function storm(path: TaskPath, waitPerWork: number, clients = 20) {
+  async function storm(path: TaskPath, waitPerWork: number, clients = 20, files: Record<string, string> = {}) {
     const { host, scheduler, source } = simulate();
-    scheduler.reserveCores();
+    scheduler.reserveCores({ readText: (path) => files[path.replace('/sys/fs/cgroup/', '')] });
     host.waitPerWork = waitPerWork;
     const seen = source(path, { clients, costMs: 50 });
     const calm = (['rules', 'lines', 'queries'] as const).map((name) =>
@@ -129,6 +129,35 @@ describe('a separate service', () => {
     ['usual writes', 'lines', 20],
   ] as const)('never lets %s rest', async (_, name, clients) => {
     expect((await storm([name, 'a'], 3, clients)).idle).toBeLessThan(0.01);
+  });
+
+  it('lets no small query of another panel wait for the storm’s rests', async () => {
+    const { host, scheduler, source, taskFor } = simulate();
+    scheduler.reserveCores({ readText: () => undefined });
+    host.waitPerWork = 3;
+    source(['heavyQueries', 'a'], { clients: 20, costMs: 500 });
+    await host.run(1000);
+    const [task, beganMs] = [taskFor(['queries', 'b']), host.now()];
+    const tookMs = (async () => {
+      for (await task.begin(); task.usedMs < 50; await task.pause()) host.work(1);
+      return host.now() - beganMs;
+    })();
+    await host.run(5000);
+    expect(await tookMs).toBeLessThan(400);
+  });
+
+  it.each([
+    [{ 'cpu.max': '25000 100000\n' }, false],
+    [{ 'cpu.max': '200000 100000\n' }, true],
+    [{ 'cpu.max': 'max 100000\n' }, true],
+    [{ 'cpu/cpu.cfs_quota_us': '25000\n', 'cpu/cpu.cfs_period_us': '100000\n' }, false],
+    [{ 'cpu/cpu.cfs_quota_us': '-1\n', 'cpu/cpu.cfs_period_us': '100000\n' }, true],
+  ])('with the CPU limit %j rests: %s', async (files, rests) => {
+    expect((await storm(['heavyQueries', 'a'], 3, 20, files)).idle > 0.01).toBe(rests);
+  });
+
+  it('lets no work of an unknown query rest', async () => {
+    expect((await storm(['queries', ''], 3)).idle).toBeLessThan(0.01);
   });
 
   it('goes on with a storm however long it waits for a core', async () => {

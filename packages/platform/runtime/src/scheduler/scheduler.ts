@@ -1,5 +1,6 @@
 // Shares a thread by weighted fair queueing: docs/design/priorities.md.
-import { CoreReserve } from './core-reserve.ts';
+import { type Machine, thisMachine } from '../memory/default-budget.ts';
+import { CoreReserve, isThrottled } from './core-reserve.ts';
 import { FairQueue, type Queued } from './fair-queue.ts';
 import { type Host, threadHost } from './host.ts';
 import { type Account, compareAccounts, Ledger } from './ledger.ts';
@@ -83,13 +84,18 @@ export class Scheduler {
   }
 
   /** Call this in a separate service. Its storms then leave a part of shared cores to the other services. */
-  reserveCores(): void {
-    this.#reserve = new CoreReserve(this.host);
+  reserveCores(machine: Pick<Machine, 'readText'> = thisMachine): void {
+    if (!isThrottled(machine)) this.#reserve = new CoreReserve(this.host);
   }
 
   /** Whether any task waits. */
   get isBusy(): boolean {
     return !this.#queue.isEmpty;
+  }
+
+  /** Whether a storm's tasks are passed over for a moment. */
+  get isResting(): boolean {
+    return this.#reserve?.isResting ?? false;
   }
 
   /**
@@ -181,7 +187,7 @@ export class Scheduler {
   #next(): void {
     const isLong = this.#slicesMs >= shortTurnMs;
     const isOver = this.#creditMs <= 0 || (isLong && this.#slicesMs >= this.#turnMs);
-    const isResting = this.#reserve?.isResting;
+    const { isResting } = this;
     const mayRun = ({ task, account }: Waiting): boolean =>
       (!isLong || !isLow(account)) && (task === this.holder || (!(isResting && task.mayRest) && task.isReady()));
     const first = isOver ? undefined : this.#queue.first(mayRun);

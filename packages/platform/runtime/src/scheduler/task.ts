@@ -59,9 +59,13 @@ export class Task implements Scheduled {
     return this.#path[0] === 'rules' ? this.#path.at(-1) : undefined;
   }
 
+  /** Small queries are a storm only if their panel's add up to a heavy one. Work of no tenant may be a rule's. */
   get mayRest(): boolean {
-    const { weight, sliceMs } = workClasses[this.workClass];
-    return this.workClass === 'queries' ? this.usedMs >= sliceMs : weight < workClasses.queries.weight;
+    if (this.workClass !== 'queries') return this.account[0]!.weight < workClasses.queries.weight;
+    return (
+      this.#path[1] !== '' &&
+      this.#scheduler.ledger.recentMs(this.account, this.#scheduler.host.now()) > smallQueryMsMax
+    );
   }
 
   isReady(): boolean {

@@ -1,0 +1,20 @@
+import { type Host, threadHost } from './host.ts';
+
+/** A period of a thread. It has waited for a core whenever it was neither working nor idle. */
+export interface ThreadPeriod {
+  readonly ms: number;
+  readonly busyMs: number;
+  readonly waitedMs: number;
+}
+
+/** Returns a function that measures the period since its last call. */
+export function measureCoreWaits(host: Host = threadHost): () => ThreadPeriod {
+  const read = () => ({ atMs: host.now(), busyMs: host.busyMs(), idleMs: host.idleMs() });
+  let now = read();
+  return () => {
+    const last = now;
+    now = read();
+    const [ms, busyMs] = [now.atMs - last.atMs, now.busyMs - last.busyMs];
+    return { ms, busyMs, waitedMs: ms - busyMs - (now.idleMs - last.idleMs) };
+  };
+}
