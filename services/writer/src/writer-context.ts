@@ -99,5 +99,5 @@ export type MaintenanceContext = FilesContext &
     readonly jobs: FileJobs;
     readonly database: SortDatabase;
     readonly deletions: Deletions;
-    readonly overload?: Pick<Overload, 'postponesWork'>;
+    readonly overload?: Pick<Overload, 'postponesWork'> | undefined;
   };

@@ -1,17 +1,28 @@
+import { measureCoreWaits, type ThreadPeriod } from '@signaldb/runtime/scheduler';
+
 /** An overload has ended when no acceptor has reported it for so long. */
 const quietMs = 10_000;
 /** A longer one has become the usual load, and its queries need sorted files too. */
 const postponedMsMax = 600_000;
+/** Cores are short if the thread has waited for one for this share of its working time. */
+const waitShareMin = 1 / 4;
 
-/** Knows whether acceptors are rejecting requests for lack of time. Work that can wait then leaves the cores to them. */
+/**
+ * Knows whether acceptors are rejecting requests for lack of time, while cores are short. Work that can wait then leaves
+ * the cores to them. On a spare core it goes on, because it makes the queries of a flood cheaper.
+ */
 export class Overload {
   readonly #now: () => number;
+  readonly #measure: () => ThreadPeriod;
+  /** In about the last `quietMs`, by how much the thread's waits have exceeded `waitShareMin`. */
+  #excessMs = 0;
   #reportedMs = Number.NEGATIVE_INFINITY;
   /** Calm time pays this back, so a series of storms can't postpone work for ever. */
   #postponedMs = 0;
 
-  constructor(now: () => number = () => performance.now()) {
+  constructor(now: () => number = () => performance.now(), measure: () => ThreadPeriod = measureCoreWaits()) {
     this.#now = now;
+    this.#measure = measure;
   }
 
   get postponesWork(): boolean {
@@ -19,6 +30,10 @@ export class Overload {
   }
 
   report(): void {
+    const { ms, busyMs, waitedMs } = this.#measure();
+    const kept = Math.exp(-ms / quietMs);
+    this.#excessMs = kept * (this.#excessMs + waitedMs - waitShareMin * busyMs);
+    if (this.#excessMs <= 0) return;
     const gapMs = this.#now() - this.#reportedMs;
     const overloadedMs = Math.min(gapMs, quietMs);
     const calmMs = gapMs - overloadedMs;

@@ -109,7 +109,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
 
   async function round(isWhole: boolean): Promise<void> {
     const afterBurst = bursts.ended();
-    bursts.forget();
+    if (!context.overload.postponesWork) bursts.forget();
     isBehind = false;
     await forgetDropped();
     const allTablesMs = Math.min(config.allTablesIntervalMs, space.pace.allTablesMs);
@@ -243,7 +243,9 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       await context.guard.room(stopping);
       known.compaction.isManual = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
-      await maintainTable({ ...own, ...lane, config: current }, table, known);
+      // Compaction also saves space.
+      const overload = space.isShort || sizes.isTooLarge(table) ? undefined : context.overload;
+      await maintainTable({ ...own, ...lane, config: current, overload }, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
       known.failures = 0;
     } catch (error) {
@@ -279,12 +281,17 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
   };
   const isTimed = config.maintenanceIntervalMs > 0;
   const rounds = isTimed ? setInterval(() => void run(false), config.maintenanceIntervalMs).unref() : undefined;
+  let wasPostponed = false;
   const check = async (): Promise<void> => {
     await space.measure();
     if (stopping.aborted) return;
     if (space.isShort) void context.hotFiles.purge(space.pace.graceMs);
     const isEarly = space.isShort && performance.now() - roundEndedMs >= space.pace.roundMs;
-    if (bursts.check() || isBehind || isEarly) await run(false);
+    const isPostponed = context.overload.postponesWork;
+    // Timed rounds alone could all fall into overloads that come at the same interval.
+    const isResumed = wasPostponed && !isPostponed;
+    wasPostponed = isPostponed;
+    if ((bursts.check() && !isPostponed) || isBehind || isEarly || isResumed) await run(false);
   };
   const checks = isTimed ? everyTick(burstCheckMs, () => void check()) : undefined;
   return {

@@ -44,15 +44,15 @@ export interface Step {
   warningFor?(error: unknown): string | false;
   /** Whether the command applies it only after `deleteGraceMs`, and only if the plan has found something. */
   readonly isDeferred?: boolean;
-  /** Whether it only makes queries faster, and so waits in an overload. */
+  /** Whether it waits in an overload. */
   readonly canWait?: boolean;
   /** Whether all writers apply it to a large table, each to its own hours. */
   readonly isDivided?: boolean;
 }
 
-/** Whether steps that can wait should leave the cores to writes. The end of an import is the end of its overload. */
+/** Whether steps that can wait should leave the cores to writes. */
 export const isPostponed = ({ context, visits: { compaction } }: Visit): boolean =>
-  !compaction.isManual && !compaction.hasBurstEnded && context.overload?.postponesWork === true;
+  !compaction.isManual && context.overload?.postponesWork === true;
 
 /** How many groups of files are compacted at a time. */
 const groupsMax = 8;
