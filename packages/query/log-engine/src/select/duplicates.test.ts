@@ -222,6 +222,17 @@ describe.each([
       classify.mockRestore();
     }
   });
+
+  test('is joined again by a finer key, instead of classifying the rows of two files', async () => {
+    const halves = [0, 1].map((half) => [...Array(requests / 2).keys()].map((i) => 2 * i + half));
+    const files = await Promise.all(halves.map((own) => storeRequests([...own, 3].map(floodOf), 'file', [...own, 99])));
+    const classify = jest.spyOn(PairIndex.prototype, 'numberOf');
+    const counts = await metric(files.flat(), 'sum(count_over_time({app="shop"} |= "line" [2m]))');
+    const classified = classify.mock.calls.length;
+    classify.mockRestore();
+    expect(counts).toEqual([`${requests * lines}`]);
+    expect(classified).toBeLessThan(requests * lines);
+  });
 });
 
 test('a file is not read again for each of many batches that share one of its streams', async () => {

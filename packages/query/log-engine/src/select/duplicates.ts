@@ -180,12 +180,13 @@ export class Duplicates {
 
   /**
    * Chooses what the join key contains. If many batches have the same timestamps, a key of service and time matches
-   * almost every row. So each time the matches add up to the groups' number of rows, the next finer key is used.
+   * almost every row. So the next finer key is used once the matches add up to half of the groups' rows, and the
+   * finest at one and a half times their number.
    */
   #kindFor(groups: readonly LogGroup[]): KeyKind {
     const candidates = groups.reduce((sum, group) => sum + (this.#candidates.get(group) ?? 0), 0);
     const repeats = candidates / groups.reduce((sum, { rows }) => sum + rows.rows, 1);
-    return keyKinds[Math.min(keyKinds.length - 1, Math.floor(repeats))]!;
+    return keyKinds[Math.min(keyKinds.length - 1, Math.round(repeats))]!;
   }
 
   /** Hash-joins the first group with itself and the others. Returns each group's keys, and its rows that match. */
@@ -207,7 +208,8 @@ export class Duplicates {
       );
       for (const [i, group] of all.entries())
         this.#candidates.set(group, (this.#candidates.get(group) ?? 0) + found[i]!.length);
-      return { keys, found };
+      // A join with a finer key costs less than comparing most rows.
+      return kind === this.#kindFor(all) ? { keys, found } : undefined;
     });
     return joined ?? this.#join(sides, isDistinct);
   }
