@@ -264,3 +264,17 @@ test("a few tiny batches with equal times don't make a count read a large neighb
   expect(await metric([stored!, ...batches.flat()], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['500']);
   expect(read.mock.calls.flatMap(([paths]) => paths)).not.toContain('body');
 });
+
+test('a bystander’s count reads each file of a flood a few times, also if the cache keeps nothing', async () => {
+  const ofFile = (i: number): Stream[] => [
+    ...requestOf('a1 a59').map((stream) => ({ ...stream, labels: { service_name: 'flood', pod: `p${i}` } })),
+    ...requestOf(`b${i + 2}`).map((stream) => ({ ...stream, labels: { service_name: 'calm' } })),
+  ];
+  const groups = await apart([...Array(40).keys()].map(ofFile), 'file');
+  const reads = groups.map(({ rows }) => {
+    jest.spyOn(rows, 'known').mockReturnValue(undefined);
+    return jest.spyOn(rows, 'read');
+  });
+  expect(await metric(groups, 'sum(count_over_time({service_name="calm"} |= "b" [2m]))')).toEqual(['40']);
+  expect(Math.max(...reads.map(({ mock }) => mock.calls.length))).toBeLessThan(20);
+});

@@ -59,6 +59,8 @@ export class Duplicates {
   /** The sum of each group's partial reads of keys, as a share of its rows. */
   readonly #sharesRead = new WeakMap<LogGroup, number>();
   readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
+  /** Each neighbour asks for a group's outline, and other queries may empty the cache in between. */
+  readonly #outlines = new WeakMap<LogGroup, Promise<Outline>>();
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
   constructor(plan: Plan, run: Run) {
@@ -224,10 +226,13 @@ export class Duplicates {
 
   /** An outline is small, so it stays in the cache longer than the keys. */
   #outlineOf(group: LogGroup): Promise<Outline> {
-    return cached(group.rows, `outline ${this.#selection} ${group.policy?.key}`, async () => {
+    const read = async () => {
       const { outline } = await this.#readKeys(group, 'service');
       return { value: outline, bytes: entryBytes + outline.bytes };
-    });
+    };
+    if (!this.#outlines.has(group))
+      this.#outlines.set(group, cached(group.rows, `outline ${this.#selection} ${group.policy?.key}`, read));
+    return this.#outlines.get(group)!;
   }
 
   /** The searches of neighbouring groups run concurrently, and share this. */
