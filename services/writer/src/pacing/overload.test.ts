@@ -31,12 +31,23 @@ it('postpones nothing while the thread gets a core when it wants one', () => {
   const overload = new Overload(
     () => 0,
     () => ({ ms: 1000, busyMs: 600, waitedMs: periods.shift() }),
+    4,
   );
   const afterReports = (count: number) => {
     for (let i = 0; i < count; i++) overload.report();
     return overload.postponesWork;
   };
   expect([afterReports(10), afterReports(1), afterReports(10)]).toEqual([false, false, true]);
+});
+
+it('postpones work without any wait if there is no core for it', () => {
+  const overload = new Overload(
+    () => 0,
+    () => ({ ms: 1000, busyMs: 1000, waitedMs: 0 }),
+    3,
+  );
+  overload.report();
+  expect(overload.postponesWork).toBe(true);
 });
 
 describe('in an overload, a writer that is short of cores', () => {

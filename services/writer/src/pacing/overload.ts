@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { measureCoreWaits, type ThreadPeriod } from '@signaldb/runtime/scheduler';
 
 /** An overload has ended when no acceptor has reported it for so long. */
@@ -6,6 +7,8 @@ const quietMs = 10_000;
 const postponedMsMax = 600_000;
 /** Cores are short if the thread has waited for one for this share of its working time. */
 const waitShareMin = 1 / 4;
+/** In a storm, the main thread, the encoder and queries each want a core. */
+const stormCores = 3;
 
 /**
  * Knows whether acceptors are rejecting requests for lack of time, while cores are short. Work that can wait then leaves
@@ -14,15 +17,21 @@ const waitShareMin = 1 / 4;
 export class Overload {
   readonly #now: () => number;
   readonly #measure: () => ThreadPeriod;
+  readonly #hasSpareCore: boolean;
   /** In about the last `quietMs`, by how much the thread's waits have exceeded `waitShareMin`. */
   #excessMs = 0;
   #reportedMs = Number.NEGATIVE_INFINITY;
   /** Calm time pays this back, so a series of storms can't postpone work for ever. */
   #postponedMs = 0;
 
-  constructor(now: () => number = () => performance.now(), measure: () => ThreadPeriod = measureCoreWaits()) {
+  constructor(
+    now: () => number = () => performance.now(),
+    measure: () => ThreadPeriod = measureCoreWaits(),
+    cores: number = availableParallelism(),
+  ) {
     this.#now = now;
     this.#measure = measure;
+    this.#hasSpareCore = cores > stormCores;
   }
 
   get postponesWork(): boolean {
@@ -33,7 +42,7 @@ export class Overload {
     const { ms, busyMs, waitedMs } = this.#measure();
     const kept = Math.exp(-ms / quietMs);
     this.#excessMs = kept * (this.#excessMs + waitedMs - waitShareMin * busyMs);
-    if (this.#excessMs <= 0) return;
+    if (this.#hasSpareCore && this.#excessMs <= 0) return;
     const gapMs = this.#now() - this.#reportedMs;
     const overloadedMs = Math.min(gapMs, quietMs);
     const calmMs = gapMs - overloadedMs;
