@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { measureCoreWaits, type ThreadPeriod } from '@signaldb/runtime/scheduler';
 
-/** An overload has ended when no acceptor has reported it for so long. */
+/** An overload has ended when no acceptor has reported it for this long. */
 const quietMs = 10_000;
-/** A longer one has become the usual load, and its queries need sorted files too. */
+/** After this long, an overload counts as the usual load. Compaction then resumes, because queries need it. */
 const postponedMsMax = 600_000;
 /** Cores are short if the thread has waited for one for this share of its working time. */
 const waitShareMin = 1 / 4;
@@ -18,7 +18,7 @@ export class Overload {
   readonly #now: () => number;
   readonly #measure: () => ThreadPeriod;
   readonly #hasSpareCore: boolean;
-  /** In about the last `quietMs`, by how much the thread's waits have exceeded `waitShareMin`. */
+  /** The thread's wait for a core minus the tolerated wait, as a decaying sum. If it is positive, cores are short. */
   #excessMs = 0;
   #reportedMs = Number.NEGATIVE_INFINITY;
   /** Calm time pays this back, so a series of storms can't postpone work for ever. */

@@ -1,6 +1,6 @@
 import { type Host, threadHost } from './host.ts';
 
-/** A period of a thread. It has waited for a core whenever it was neither working nor idle. */
+/** How a thread has spent an interval. `waitedMs` is the wall time that was neither CPU time nor idle time. */
 export interface ThreadPeriod {
   readonly ms: number;
   readonly busyMs: number;

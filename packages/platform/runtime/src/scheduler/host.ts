@@ -6,7 +6,7 @@ export interface Host {
   now(): number;
   /** The thread's CPU time. */
   busyMs(): number;
-  /** For how long its event loop has had nothing to do. In the remaining time, it has waited for a core. */
+  /** The total idle time of the thread's event loop. */
   idleMs(): number;
   /** Calls back in the next turn of the event loop. */
   nextTurn(callback: () => void): void;

@@ -27,7 +27,7 @@ export interface Scheduled {
   readonly account: Account;
   /** Only one exclusive task can be under way. */
   readonly isExclusive: boolean;
-  /** Whether it is of the work that storms are made of: see `CoreReserve`. */
+  /** Whether it may be throttled while the CPU is contended: see `CoreReserve`. */
   readonly mayRest: boolean;
   /** While this is false, it and the tasks behind it in its line are passed over. */
   isReady(): boolean;
@@ -51,7 +51,7 @@ const stepMsMax = 100;
 const shortTurnMs = 8;
 const readyCheckMs = 10;
 
-/** Surges and queries have a lower weight than the event loop. */
+/** Whether an account belongs to a surge of writes or to a query. Only these weigh less than the event loop. */
 const isLow = (account: Account): boolean => account[0]!.weight < loopWeight;
 
 /** Gives out slices of a thread. Between them, the event loop serves I/O, timers and probes. */
@@ -83,7 +83,7 @@ export class Scheduler {
     this.host = host;
   }
 
-  /** Call this in a separate service. Its storms then leave a part of shared cores to the other services. */
+  /** Throttles surges and heavy queries while the CPU is contended. Only for a service in a process of its own. */
   reserveCores(machine: Pick<Machine, 'readText'> = thisMachine): void {
     if (!isThrottled(machine)) this.#reserve = new CoreReserve(this.host);
   }
@@ -177,7 +177,7 @@ export class Scheduler {
     const ms = this.#step();
     this.#slicesMs += ms;
     this.#creditMs -= (ms * loopWeight) / this.#queue.weightWith(this.running!.account);
-    // The holder's slices keep others waiting, so it rests when it is done.
+    // Other exclusive tasks wait for the current one, so a rest begins only after that has finished.
     if (this.running!.mayRest && this.running !== this.holder)
       this.#reserve?.afterSlice(this.#queue.some(({ task, account }) => isLow(account) && task !== this.running));
     this.running = undefined;

@@ -59,7 +59,10 @@ export class Task implements Scheduled {
     return this.#path[0] === 'rules' ? this.#path.at(-1) : undefined;
   }
 
-  /** Small queries are a storm only if their panel's add up to a heavy one. Work of no tenant may be a rule's. */
+  /**
+   * Surges and heavy queries may be throttled. A small query may be only if its panel's recent queries together cost as
+   * much as a heavy one. Work without a tenant is exempt, because a rule may be waiting for it.
+   */
   get mayRest(): boolean {
     if (this.workClass !== 'queries') return this.account[0]!.weight < workClasses.queries.weight;
     return (

@@ -288,7 +288,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     if (space.isShort) void context.hotFiles.purge(space.pace.graceMs);
     const isEarly = space.isShort && performance.now() - roundEndedMs >= space.pace.roundMs;
     const isPostponed = context.overload.postponesWork;
-    // Timed rounds alone could all fall into overloads that come at the same interval.
+    // Start a round as soon as an overload ends, because periodic overloads could coincide with every timed round.
     const isResumed = wasPostponed && !isPostponed;
     wasPostponed = isPostponed;
     if ((bursts.check() && !isPostponed) || isBehind || isEarly || isResumed) await run(false);
