@@ -63,9 +63,9 @@ export const maintain = defineCommand({
   },
 });
 
-/** Parses a list of steps. Returns no steps if one of them doesn't exist. `bundles` is the name in version 0.5. */
+/** Parses a list of steps. Returns no steps if one of them doesn't exist. */
 function stepsOf(text: string): MaintenanceStep[] {
-  const names = text.split(',').map((name) => name.trim().replace(/^bundles$/, 'roll-ups'));
+  const names = text.split(',').map((name) => name.trim());
   const steps = maintenanceSteps.filter((step) => names.includes(step));
   return steps.length === new Set(names).size ? steps : [];
 }

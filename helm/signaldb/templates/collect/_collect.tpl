@@ -6,15 +6,6 @@ so they are read from a file.
 {{- if or (.Values.collect).enabled (.Values.central).url }}
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
 {{- $collect := deepCopy (.Values.collect | default dict) }}
-{{- if include "signaldb.reusesOlderValues" . }}
-{{- /* In those, `true` was the default. It left the rules to an operator, and needed createDefinitions. */}}
-{{- if eq (toString ($collect.monitors).evaluateRules) "true" }}
-{{- $_ := set $collect.monitors "evaluateRules" (dig "createDefinitions" true $collect.monitors | ternary "auto" false) }}
-{{- end }}
-{{- /* These would change the results of existing queries. */}}
-{{- $_ := set $defaults.annotatedServices "enabled" false }}
-{{- range list "honorLabels" "podLabels" }}{{ $_ := set $defaults.annotatedPods . false }}{{ end }}
-{{- end }}
 {{- range $name := list "annotatedServices" "controlPlane" "coreDns" "jaeger" "scrapeConfigs" "syslog" "zipkin" }}
 {{- if not (hasKey $collect $name) }}{{ $_ := set $collect $name (get $defaults $name) }}{{ end }}
 {{- end }}
@@ -44,11 +35,6 @@ so they are read from a file.
 {{- end }}
 {{- toYaml $collect }}
 {{- end }}
-{{- end }}
-
-{{/* Whether the values lack this chart's defaults, as after `helm upgrade --reuse-values` from 0.5. */}}
-{{- define "signaldb.reusesOlderValues" -}}
-{{- if not (and (.Values.collect).coreDns (.Values.collect).syslog) }}true{{ end }}
 {{- end }}
 
 {{/* { root, part }: whether a part of `collect` is on. */}}
@@ -179,10 +165,10 @@ spec:
   {{- end }}
 {{- end }}
 
-{{/* { root, image, isOwn, resources }: the fields that all containers have. With `isOwn`, the image is one of SignalDB's. */}}
+{{/* { root, image, resources }: the fields that all containers have. */}}
 {{- define "signaldb.collectContainer" -}}
-image: {{ include (empty .isOwn | ternary "signaldb.mirroredImage" "signaldb.image") . | quote }}
-imagePullPolicy: {{ if .isOwn }}{{ include "signaldb.pullPolicy" . }}{{ else }}{{ .root.Values.image.pullPolicy }}{{ end }}
+image: {{ include "signaldb.mirroredImage" . | quote }}
+imagePullPolicy: {{ .root.Values.image.pullPolicy }}
 securityContext: {{- include "signaldb.containerSecurity" . | nindent 2 }}
 resources: {{ toJson .resources }}
 {{- end }}

@@ -188,31 +188,3 @@ kubernetes_sd_configs:
         label: {{ printf "app.kubernetes.io/instance=%s,%s" .root.Release.Name .selector | quote }}
         field: status.phase=Running{{ with .field }},{{ . }}{{ end }}
 {{- end }}
-
-{{/*
-{ root, values }: for the upgrade that adds the Collectors' token. Older acceptors reject it with 401 until they get the changed Secret,
-and a Collector would discard its data. Each request has its own connection, to reach all acceptors.
-*/}}
-{{- define "signaldb.waitForToken" -}}
-{{- if and (include "signaldb.mode" .root) .root.Values.auth.enabled (not .root.Values.auth.existingSecret) }}
-{{- $secret := lookup "v1" "Secret" .root.Release.Namespace (include "signaldb.authSecret" .root) }}
-{{- if and $secret (not (dig "data" "collector-token" "" $secret)) }}
-- name: wait-for-token
-  {{- include "signaldb.collectContainer" (dict "root" .root "image" "signaldb" "isOwn" true "resources" .values.resources) | nindent 2 }}
-  command: [node, --input-type=module, --eval]
-  args:
-    - |
-      const headers = { authorization: 'Bearer ' + process.env.TOKEN, 'content-type': 'application/json', connection: 'close' };
-      for (let accepted = 0; accepted < 30; await new Promise((done) => setTimeout(done, 500))) {
-        const response = await fetch('{{ include "signaldb.collectorEndpoint" .root }}/v1/logs', { method: 'POST', headers, body: '{}' }).catch(() => {});
-        accepted = response?.ok ? accepted + 1 : 0;
-      }
-  env:
-    - { name: TOKEN, valueFrom: { secretKeyRef: { name: {{ include "signaldb.authSecret" .root }}, key: collector-token } } }
-  {{- if .root.Values.tls.enabled }}
-    - { name: NODE_EXTRA_CA_CERTS, value: /etc/signaldb/tls/ca.crt }
-  volumeMounts: [{ name: authority, mountPath: /etc/signaldb/tls, readOnly: true }]
-  {{- end }}
-{{- end }}
-{{- end }}
-{{- end }}

@@ -43,9 +43,6 @@ spec:
     matchLabels: {{- include "signaldb.collectSelector" $part | nindent 6 }}
   template:
     {{- include "signaldb.collectPod" $part | nindent 4 }}
-      {{- with include "signaldb.waitForToken" $part }}
-      initContainers: {{- trim . | nindent 8 }}
-      {{- end }}
       containers:
         {{- include "signaldb.collectorContainer" $part | nindent 8 }}
             - { name: state, mountPath: /var/lib/collector }

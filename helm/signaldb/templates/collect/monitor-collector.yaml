@@ -63,8 +63,6 @@ prometheus_cr:
   {{- $hasDefault := false }}
   {{- range $classes }}{{ $hasDefault = or $hasDefault .default }}{{ end }}
   {{- if not $hasDefault }}{{ $classes = append $classes (dict "name" "signaldb" "default" true) }}{{ end }}
-  {{- /* Monitors could name this class in earlier releases. */}}
-  {{- if not .collect.monitors.scrapeClasses }}{{ $_ := set (first $classes) "name" "default" }}{{ end }}
   scrape_classes:
     {{- range $class := $classes }}
     {{- range $field, $rules := include "signaldb.monitorRelabelings" $.collect | fromYaml }}
@@ -110,9 +108,6 @@ spec:
     matchLabels: {{- include "signaldb.collectSelector" $part | nindent 6 }}
   template:
     {{- include "signaldb.collectPod" (merge (dict "config" (print $part.config $allocator)) $part) | nindent 4 }}
-      {{- with include "signaldb.waitForToken" $part }}
-      initContainers: {{- trim . | nindent 8 }}
-      {{- end }}
       containers:
         {{- include "signaldb.collectorContainer" $part | nindent 8 }}
         - name: allocator

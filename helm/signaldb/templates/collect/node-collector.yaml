@@ -51,9 +51,6 @@ spec:
   updateStrategy: { rollingUpdate: { maxUnavailable: 25% } }
   template:
     {{- include "signaldb.collectPod" $part | nindent 4 }}
-      {{- with include "signaldb.waitForToken" $part }}
-      initContainers: {{- trim . | nindent 8 }}
-      {{- end }}
       containers:
         {{- include "signaldb.collectorContainer" $part | nindent 8 }}
             {{- if .logs.enabled }}

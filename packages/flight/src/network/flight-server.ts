@@ -41,7 +41,7 @@ export interface FlightServerOptions {
 
 /** Serves Flight's calls on a gRPC server. Calls that the service doesn't implement return UNIMPLEMENTED. */
 export function addFlightService(
-  server: { addService(...args: Parameters<GrpcServer['addService']>): unknown },
+  server: Pick<GrpcServer, 'addService'>,
   service: Partial<FlightService>,
   options: FlightServerOptions = {},
 ): void {

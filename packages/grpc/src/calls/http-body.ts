@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Http2ServerRequest } from 'node:http2';
 import { GrpcError } from '../wire/grpc-error.ts';
 import { Status } from '../wire/status.ts';
-import type { HeldRequest, RequestEvents, RequestMemory } from './request-memory.ts';
+import type { HeldRequest, RequestMemory } from './request-memory.ts';
 
 interface BodyLimit {
   readonly bytesMax: number;
@@ -10,13 +10,9 @@ interface BodyLimit {
   readonly limitName?: string | undefined;
 }
 
-/** What `readBody` needs of a request's memory, so that the classes of every version of this package fit. */
-type Held = Pick<HeldRequest, 'setTenant' | 'take' | 'close'>;
-type Memory<H = Held> = { open(connection: object, events: RequestEvents): H };
-
-export interface ReadBodyOptions<M extends Memory = RequestMemory> extends BodyLimit {
+export interface ReadBodyOptions extends BodyLimit {
   /** Shared by all requests whose memory is limited together. */
-  readonly memory: M;
+  readonly memory: RequestMemory;
   /** The tenant of the request, if it is known. */
   readonly tenant?: string;
 }
@@ -27,10 +23,10 @@ export interface ReadBodyOptions<M extends Memory = RequestMemory> extends BodyL
  * @throws GrpcError OUT_OF_RANGE if the body is larger than `bytesMax`, DEADLINE_EXCEEDED if it stalls,
  * RESOURCE_EXHAUSTED if there is no memory for it now, CANCELLED if the client disconnects
  */
-export async function readBody<T, H extends Held = HeldRequest>(
+export async function readBody<T>(
   request: IncomingMessage,
-  { memory, tenant, ...limit }: ReadBodyOptions<Memory<H>>,
-  use: (body: Buffer, held: H) => Promise<T>,
+  { memory, tenant, ...limit }: ReadBodyOptions,
+  use: (body: Buffer, held: HeldRequest) => Promise<T>,
 ): Promise<T> {
   const announced = Number(request.headers['content-length'] ?? 0);
   if (announced > limit.bytesMax) throw tooLarge(limit);
@@ -48,7 +44,12 @@ export async function readBody<T, H extends Held = HeldRequest>(
   }
 }
 
-function receive(request: IncomingMessage, held: Held, limit: BodyLimit, ended: Promise<never>): Promise<Buffer> {
+function receive(
+  request: IncomingMessage,
+  held: HeldRequest,
+  limit: BodyLimit,
+  ended: Promise<never>,
+): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     let parts: Buffer[] = [];
     let length = 0;
