@@ -139,19 +139,13 @@ type Variant<V extends Readonly<Record<string, z.ZodType>>> = {
   [K in keyof V & string]: { readonly kind: K } & z.output<V[K]>;
 }[keyof V & string];
 
-/**
- * The schema of a JSON object that has one of several forms.
- * @param kindOf finds the kind of an object; default: its field `kind`
- */
-export function variants<V extends Readonly<Record<string, z.ZodType>>>(
-  schemas: V,
-  kindOf: (json: Readonly<Record<string, unknown>>) => unknown = ({ kind }) => kind,
-) {
+/** The schema of a JSON object that has one of several forms, which its field `kind` names. */
+export function variants<V extends Readonly<Record<string, z.ZodType>>>(schemas: V) {
   const kinds = Object.keys(schemas);
   const schemaOf = (kind: unknown) => (typeof kind === 'string' && kinds.includes(kind) ? schemas[kind] : undefined);
   return z.codec(jsonObject, z.custom<Variant<V>>(), {
     decode(json, context) {
-      const kind = kindOf(json);
+      const { kind } = json;
       const schema = schemaOf(kind);
       if (!schema) {
         context.issues.push({

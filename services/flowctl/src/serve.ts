@@ -35,7 +35,7 @@ import { createCatalogServer } from './catalog/catalog-server.ts';
 import { keepPurging } from './catalog/keep-purging.ts';
 import { createPointerStore } from './catalog/pointer-store.ts';
 import type { FlowctlConfig } from './config.ts';
-import { type DashboardStoreOptions, dashboardStoreService } from './dashboards/dashboard-store.ts';
+import { dashboardStoreService } from './dashboards/dashboard-store.ts';
 import { createLeases } from './membership/leases.ts';
 import { admitMembers } from './membership/members.ts';
 import { createPipelineRuns } from './pipelines/pipeline-runs.ts';
@@ -46,7 +46,7 @@ import { createSchemaRegistry } from './schemas/schema-registry.ts';
 import { type DurableMachine, proposeOrThrow } from './state/machine.ts';
 import { openStoreBinding } from './store/open-store-binding.ts';
 
-export interface ServeOptions extends Pick<DashboardStoreOptions, 'olderNodes'> {
+export interface ServeOptions {
   readonly config: FlowctlConfig;
   /** The control plane's state. It is closed together with the services. */
   readonly machine: DurableMachine;
@@ -131,7 +131,6 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
       schemas,
       closing: watches.signal,
       now,
-      olderNodes: deps.olderNodes,
     });
     const repairAdvice = `Restore the file from a backup of the object store, or go back to the newest metadata that is there with: ${restoreCommand}`;
     const pointers = createPointerStore(machine);

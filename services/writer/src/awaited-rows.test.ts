@@ -39,7 +39,7 @@ describe('rows that a client waits for', () => {
       get: (_, name) => (name === 'commitTable' ? commitTable : all[name as 'config']),
     });
     const { client } = await harness.start(still, { catalog });
-    const stream = openStream(client, { logId: 'a', epoch: 1, tableAcks: true });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
     stream.send(spansOf([1]));
     stream.through(1);
     send(stream, 2);
@@ -59,7 +59,7 @@ describe('rows that a client waits for', () => {
 
   it('leave no file behind if their table is dropped between the upload and the commit', async () => {
     const { client, writer } = await harness.start(still);
-    const stream = openStream(client, { logId: 'a', epoch: 1, tableAcks: true });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
     const { put } = harness.store;
     harness.store.put = async (key, ...more) => {
       if (key.endsWith('.parquet')) await harness.catalog.dropTable('default', 'numbers', { purge: true });
@@ -75,7 +75,7 @@ describe('rows that a client waits for', () => {
 
   it('don’t make a snapshot of each row for ever', async () => {
     const { client, writer } = await harness.start({ ...still, awaitedCommitIntervalMs: 100_000_000 });
-    const stream = openStream(client, { logId: 'a', epoch: 1, tableAcks: true });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
     for (let lsn = 1; lsn <= 10; lsn++) {
       send(stream, lsn);
       await stream.acknowledged(lsn);
@@ -90,7 +90,7 @@ describe('rows that a client waits for', () => {
 
   it('are uploaded between commits, and those copies are deleted after the commit', async () => {
     const { client, writer } = await harness.start({ ...still, awaitedCommitIntervalMs: 100_000_000 });
-    const stream = openStream(client, { logId: 'a', epoch: 1, tableAcks: true });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
     const files = async () =>
       (await Readable.from(harness.store.list('default/')).toArray()).filter(({ key }) => key.endsWith('.parquet'))
         .length;
@@ -106,16 +106,5 @@ describe('rows that a client waits for', () => {
     }
     await writer.flush();
     await until(async () => (await files()) === 11, 'one file has the last rows');
-  });
-
-  it('wait as others do for an acceptor that doesn’t know single tables', async () => {
-    const { client, writer } = await harness.start(still);
-    const stream = openStream(client, { logId: 'a', epoch: 1 });
-    send(stream, 1);
-    await stream.acknowledged(1, 'memory');
-    expect(await snapshots()).toBe(0);
-    await writer.flush();
-    await stream.acknowledged(1);
-    expect(stream.acks.every(({ table }) => table === undefined)).toBe(true);
   });
 });

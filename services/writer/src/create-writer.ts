@@ -29,13 +29,7 @@ import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
 import { backlogFigures, watchBacklog } from './maintenance/scheduling/backlog.ts';
-import {
-  areUpgraded,
-  maintainerMetadata,
-  maintainerOf,
-  type Turn,
-  turnOf,
-} from './maintenance/scheduling/maintainer.ts';
+import { maintainerMetadata, maintainerOf, type Turn, turnOf } from './maintenance/scheduling/maintainer.ts';
 import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
@@ -220,7 +214,6 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     // A wrong clock must not delete anything. Until the control plane's clock is known, nothing counts as old.
     const maintained = { ...context, now: deps.now ?? (() => deletionTime(membership?.clock.now() ?? 0)) };
     const tablesAtOnce = !inproc && memory.bytesMax >= secondJobBytesMin ? 2 : 1;
-    const mayRetire = (): boolean => areUpgraded(membership?.services('writer') ?? []);
     const maintenance = opened.add(
       'maintenance',
       startMaintenance({
@@ -229,7 +222,6 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         dataDir,
         isOwn: isMaintained,
         turnOf: ownTurn,
-        mayRetire,
         tablesAtOnce,
       }),
     );

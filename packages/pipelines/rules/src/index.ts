@@ -15,7 +15,7 @@ export {
   type WrittenSample,
 } from './evaluate/storage.ts';
 export { floodRule } from './files/flood-rule.ts';
-export { languageNames, sqlAt } from './files/languages.ts';
+export { languageNames } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export {
   encodeDefinition,

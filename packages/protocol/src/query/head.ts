@@ -27,12 +27,10 @@ export const headAction = defineAction({
     readsStreams: z.boolean().optional(),
     readsNativeStreams: z.boolean().optional(),
     usedLabels: z.array(z.string()).optional(),
-    /** Always true. Without it, a writer of version 0.6 matches only one spelling of `le` and `quantile`. */
-    joinsSpellings: z.boolean().optional(),
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),
     hasScopeLabel: z.boolean().optional(),
-    /** The rule that reads. Version 0.6 neither sends nor reads it. */
+    /** The rule that reads. */
     rule: z.string().optional(),
     /** Only with `restrictedHeadAction`. */
     selectors: z.array(z.string()).optional(),

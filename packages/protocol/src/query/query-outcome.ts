@@ -44,8 +44,6 @@ export const queryOutcome = answerMessage(
       /** How many traces a search matches, beyond its limit; only if its query asks for it. */
       matchedTraces: z.number().optional(),
     }),
-    /** Whether a search has read `otherTenants`. Without it, routers up to 0.6 search each tenant separately. */
-    joinsTenants: z.boolean().optional(),
     /** For a part of a search, by the id of each trace: a decimal integer. Of all parts' traces, those with the greatest win. */
     ranks: z.record(z.string(), z.string()).optional(),
     /** For a rule's query, except in SQL: the time for which the querier has worked on it, without any waits. */

@@ -3,6 +3,7 @@ import { logStreamMessage } from './log-stream.ts';
 
 const parse = (json: object) => logStreamMessage.parse(Buffer.from(JSON.stringify(json)));
 const header = {
+  kind: 'batch',
   tenant: 'default',
   table_name: 'traces',
   first_lsn: 1,
@@ -14,20 +15,19 @@ const header = {
 };
 
 describe('a message of a log stream', () => {
-  it('is told apart by its fields where an older acceptor sends no kind', () => {
-    expect(parse({ log_id: 'a', epoch: 1, acceptor_id: 'x' })).toEqual({
+  it('has defaults for its lists', () => {
+    expect(parse({ kind: 'opening', log_id: 'a', epoch: 1, acceptor_id: 'x' })).toEqual({
       kind: 'opening',
       logId: 'a',
       epoch: 1,
       acceptorId: 'x',
       lostLsns: [],
     });
-    expect(parse({ through_lsn: 7 })).toEqual({ kind: 'through', throughLsn: 7 });
     expect(parse(header)).toMatchObject({ kind: 'batch', tableName: 'traces', repeatKeys: [] });
   });
 
   it.each<[string, object, string]>([
-    ['nothing known', {}, 'log_id: expected string'],
+    ['nothing known', {}, 'kind: must be one of'],
     ['an LSN below 0', { ...header, first_lsn: -1 }, 'first_lsn: '],
     ['no runs', { ...header, runs: [] }, 'runs: '],
     [
@@ -56,7 +56,7 @@ describe('a message of a log stream', () => {
     ['a repeat key without end', { ...header, repeat_keys: [[1, 'x'.repeat(2000)]] }, 'repeat_keys.0.1: '],
     [
       'lost LSNs without end',
-      { log_id: 'a', epoch: 1, acceptor_id: 'x', lost_lsns: Array(1e5).fill([1, 2]) },
+      { kind: 'opening', log_id: 'a', epoch: 1, acceptor_id: 'x', lost_lsns: Array(1e5).fill([1, 2]) },
       'lost_lsns: ',
     ],
   ])('rejects %s', (_what, json, error) => {

@@ -16,7 +16,7 @@ const opening = fields({
     .array(z.tuple([count, count]))
     .max(lostRangesMax)
     .default([]),
-  /** Whether the acceptor understands acknowledgements of single tables. */
+  /** Always true. Without it, a writer of 0.7 sends no acknowledgements of single tables. */
   tableAcks: z.boolean().optional(),
 });
 
@@ -32,8 +32,7 @@ const batch = fields({
   /** When the rows of each run were accepted, in milliseconds since 1970. Absent from acceptors of older versions. */
   acceptedMs: z.array(count).optional(),
   /**
-   * By LSN: equal keys mean the same rows, which a client may have sent to another acceptor too. An LSN has a second key if acceptors of
-   * another version know its rows by that one.
+   * By LSN: equal keys mean the same rows, which a client may have sent to another acceptor too. An LSN may have several keys.
    */
   repeatKeys: z.array(z.tuple([count, text.max(repeatKeyCharsMax)])).default([]),
   /** Whether a client waits until these rows are in the object store. */
@@ -53,27 +52,23 @@ const batch = fields({
 /** What an acceptor sends: first the opening, then batches, each followed at some point by how far the WAL was sent. */
 export const logStreamMessage = requestMessage(
   'message of a log stream',
-  variants(
-    {
-      opening,
-      batch,
-      /**
-       * Its batch has definitions of series, which come before their first points. A new numbering replaces the table's
-       * earlier one. Only a writer that has asked for them gets definitions and points.
-       */
-      series: fields({ tenant: tenantName, tableName: text.max(255), numbering: count }),
-      /** Everything up to this LSN has been sent. */
-      through: fields({
-        throughLsn: count,
-        /** Of the numberings up to `last`, only the `current` ones will be used again. */
-        numberings: fields({ current: z.array(count), last: count }).optional(),
-        /** Whether the acceptor has just rejected a request for lack of time. */
-        isOverloaded: z.boolean().optional(),
-      }),
-    },
-    // Acceptors of older versions don't send the kind.
-    (json) => json.kind ?? ('through_lsn' in json ? 'through' : 'table_name' in json ? 'batch' : 'opening'),
-  ),
+  variants({
+    opening,
+    batch,
+    /**
+     * Its batch has definitions of series, which come before their first points. A new numbering replaces the table's
+     * earlier one.
+     */
+    series: fields({ tenant: tenantName, tableName: text.max(255), numbering: count }),
+    /** Everything up to this LSN has been sent. */
+    through: fields({
+      throughLsn: count,
+      /** Of the numberings up to `last`, only the `current` ones will be used again. */
+      numberings: fields({ current: z.array(count), last: count }).optional(),
+      /** Whether the acceptor has just rejected a request for lack of time. */
+      isOverloaded: z.boolean().optional(),
+    }),
+  }),
 );
 export type LogStreamMessage = Content<typeof logStreamMessage>;
 export type LogStreamOpening = Extract<LogStreamMessage, { kind: 'opening' }>;
@@ -88,7 +83,7 @@ export const logStreamOpened = answerMessage(
     epoch: count,
     /** The highest LSN that the snapshot of each table covers, by tenant, name and UUID of the table. */
     marks: z.record(z.string(), count).default({}),
-    /** Whether the writer takes metrics as definitions of series and points. */
+    /** Always true. Without it, an acceptor of 0.7 sends metrics as complete rows. */
     series: z.boolean().optional(),
   }),
 );
@@ -106,7 +101,7 @@ export const logStreamAck = answerMessage(
     timestampUs: count.optional(),
     /**
      * Why rows of the table below, from `firstLsn` to `lsn`, will not be in it. Empty: all rows up to `lsn` have the level, or
-     * those of the table alone if the acknowledgement names one. The latter is sent only if the opening has `tableAcks`.
+     * those of the table alone if the acknowledgement names one.
      */
     error: z.string().default(''),
     tenant: z.string().optional(),

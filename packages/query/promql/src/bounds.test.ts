@@ -1,6 +1,4 @@
 import { expect, it } from '@jest/globals';
-import { createMatcher } from '@signaldb/query-kit/patterns';
-import { withBothSpellings } from './bounds.ts';
 import { joinSteps } from './engine/join-steps.ts';
 import { parseSelector } from './parse/parse.ts';
 
@@ -21,12 +19,6 @@ it.each([
   expect(selected(matcher)).toEqual(expected.split(' '));
   const negated = matcher.replace(/=~?/, (operator) => (operator === '=' ? '!=' : '!~'));
   expect(selected(negated)).toEqual(stored.filter((value) => !expected.split(' ').includes(value)));
-});
-
-it.each(['le="1.0"', 'le!="1"', 'quantile="0.00001"', 'a="1"'])('writes %s for a writer of version 0.5', (text) => {
-  const matcher = parseSelector(`x{${text}}`)[1]!;
-  const literal = createMatcher(...withBothSpellings(matcher));
-  expect(stored.filter((value) => literal.matches(value))).toEqual(stored.filter((value) => matcher.matches(value)));
 });
 
 it('joins the parts of a result that spell a bound differently', () => {

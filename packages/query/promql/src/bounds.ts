@@ -1,6 +1,6 @@
 // The labels `le` and `quantile` have two spellings. Prometheus 3 stores OpenMetrics' `5.0` and `1e+06`. The Collector and
 // OTLP's histograms give the plain `5` and `1000000`. Both mean the same bound: packages/query/metric-engine/docs/metric-engine.md.
-import { createMatcher, type Matcher, type MatchOperator } from '@signaldb/query-kit/patterns';
+import { createMatcher } from '@signaldb/query-kit/patterns';
 import { formatDecimal, formatGeneral } from './format-number.ts';
 
 /** Whether a label has the bound of a bucket or a quantile. */
@@ -36,10 +36,3 @@ export const createSeriesMatcher: typeof createMatcher = (name, operator, value,
       : literal.matches(text);
   return { name, operator, value, matches };
 };
-
-/** Writes `=` or `!=` of a bound as a regular expression, for a reader that knows only one spelling. */
-export function withBothSpellings({ name, operator, value }: Matcher): readonly [string, MatchOperator, string] {
-  const spellings = new Set(isBoundName(name) && !operator.endsWith('~') ? spellingsOf(value) : []);
-  if (spellings.size < 2) return [name, operator, value];
-  return [name, operator === '=' ? '=~' : '!~', [...spellings].join('|').replace(/[.+]/g, '\\$&')];
-}

@@ -1,5 +1,5 @@
 export type { Matcher } from '@signaldb/query-kit/patterns';
-export { createSeriesMatcher, isBoundName, plainBound, withBothSpellings } from './bounds.ts';
+export { createSeriesMatcher, isBoundName, plainBound } from './bounds.ts';
 export { alignSpellings, withOneSpelling } from './engine/bound-spellings.ts';
 export { joinSteps } from './engine/join-steps.ts';
 export { instantQuery, type QueryResult, rangeQuery } from './engine/query.ts';

@@ -49,9 +49,6 @@ export function joinOutcomes(outcomes: readonly QueryOutcome[]): QueryOutcome {
     isCut: outcomes.some(({ isCut }) => isCut),
     ...(outcomes.some(({ lacksParents }) => lacksParents) && { lacksParents: true }),
     ...(sampled && { sampled }),
-    ...(outcomes.some(({ joinsTenants }) => joinsTenants !== undefined) && {
-      joinsTenants: outcomes.every(({ joinsTenants }) => joinsTenants),
-    }),
     metrics: {
       inspectedBytes: total('inspectedBytes'),
       inspectedFiles: total('inspectedFiles'),

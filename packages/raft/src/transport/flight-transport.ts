@@ -48,7 +48,7 @@ export interface ArrowFlightTransportOptions {
   readonly messageBytesMax?: number;
   /** Compresses frames of 1 KiB and more, for each peer that can read them. Default `none`. */
   readonly compression?: 'none' | 'zstd';
-  /** What this member's state machine can apply. A leader can ask for it before it proposes a new kind of command. */
+  /** What this member's state machine can apply. The action `raft_features` returns it. */
   readonly features?: readonly string[];
 }
 
@@ -58,7 +58,6 @@ const raftMessageAction = 'raft_message';
 const raftJoinAction = 'raft_join';
 /** An action with one result for each of the member's features. */
 const raftFeaturesAction = 'raft_features';
-const featuresMsMax = 2000;
 /** How long a member waits for the answer. It asks again afterwards. */
 const joinMsMax = 10_000;
 
@@ -225,21 +224,6 @@ class ArrowFlightTransport implements RaftTransport {
     } finally {
       await client.close();
     }
-  }
-
-  async requestFeatures({ id, endpoint }: Member): Promise<readonly string[]> {
-    const client = connectFlight(this.#options.endpointOf?.(id) ?? endpoint, this.#clientOptions(id));
-    const features: string[] = [];
-    try {
-      const action = { type: raftFeaturesAction, body: new Uint8Array() };
-      for await (const result of client.doAction(action, { timeoutMs: featuresMsMax }))
-        features.push(Buffer.from(result).toString());
-    } catch (error) {
-      if ((error as GrpcError).code !== Status.UNIMPLEMENTED) throw error;
-    } finally {
-      await client.close();
-    }
-    return features;
   }
 
   sendMessage(message: Message): void {

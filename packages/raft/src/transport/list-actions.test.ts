@@ -19,17 +19,16 @@ it('names its actions only to callers that know the secret', async () => {
   }
 });
 
-it('tells a peer without features from one that is unavailable', async () => {
-  const [newer, older] = [{ features: ['x'] }, {}].map((options) =>
-    createArrowFlightTransport('grpc://127.0.0.1:0', { bearer: 'secret', ...options }),
-  );
-  const a = { id: 'a', ...(await newer!.start({ clusterId: 'c', id: 'a' })) };
-  const b = { id: 'b', ...(await older!.start({ clusterId: 'c', id: 'b' })) };
+it('returns its features to a peer', async () => {
+  const transport = createArrowFlightTransport('grpc://127.0.0.1:0', { bearer: 'secret', features: ['x', 'y'] });
+  const { endpoint } = await transport.start({ clusterId: 'c', id: 'a' });
+  const client = connectFlight(endpoint);
   try {
-    expect([await older!.requestFeatures!(a), await newer!.requestFeatures!(b)]).toEqual([['x'], []]);
-    await older!.close();
-    await expect(newer!.requestFeatures!(b)).rejects.toMatchObject({ code: Status.UNAVAILABLE });
+    const action = { type: 'raft_features', body: new Uint8Array() };
+    const results = await Array.fromAsync(client.doAction(action, { metadata: { authorization: 'Bearer secret' } }));
+    expect(results.map((result) => Buffer.from(result).toString())).toEqual(['x', 'y']);
   } finally {
-    await Promise.all([newer!.close(), older!.close()]);
+    await client.close();
+    await transport.close();
   }
 });

@@ -44,8 +44,6 @@ export interface RaftTransport {
   receiveJoin(handler: (member: Member) => Promise<readonly Member[]>): void;
   /** Asks a peer to have `own` added to the cluster. With an empty endpoint, it only asks for the members. @returns the members */
   requestJoin(peer: Member, own: Member): Promise<readonly Member[]>;
-  /** Asks a peer for the option `features` of its transport. Rejects if the peer is unavailable. */
-  requestFeatures?(peer: Member): Promise<readonly string[]>;
   /** Keeps a connection to a peer until `disconnectFromPeer`. Does nothing if there is already one to that endpoint. */
   connectToPeer(id: string, endpoint: string): void;
   disconnectFromPeer(id: string): Promise<void>;

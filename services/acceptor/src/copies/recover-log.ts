@@ -79,10 +79,8 @@ export async function recoverLog(o: RecoverLogOptions): Promise<number> {
       logger.error({ err, lsn: record.lsn, kind: record.kind, keptIn }, 'a record of a copied log cannot be decoded');
     }
     const onWaiting = ({ message }: Error) => logger.error({ reason: message }, waitingForCopies);
-    async function* chunksAfter(after: number, ended: AbortSignal, isNumbered: boolean): AsyncGenerator<Chunk> {
-      const session = isNumbered
-        ? new SeriesRegistry({ seriesMax: recoveredSeriesMax }).openSession('replay')
-        : undefined;
+    async function* chunksAfter(after: number, ended: AbortSignal): AsyncGenerator<Chunk> {
+      const session = new SeriesRegistry({ seriesMax: recoveredSeriesMax }).openSession('replay');
       yield* replay({
         log,
         limits: o.limits,

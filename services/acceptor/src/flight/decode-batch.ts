@@ -6,7 +6,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { BatchKey, TableRows } from '../stages/write.ts';
 import type { UserTable, UserTables } from '../user-tables/user-tables.ts';
-import { batchFingerprint, formerFingerprint } from '../wal/batch-fingerprint.ts';
+import { batchFingerprint } from '../wal/batch-fingerprint.ts';
 import { createBatchNumbers } from './batch-numbers.ts';
 import { StreamColumns } from './stream-columns.ts';
 
@@ -106,12 +106,10 @@ export class BatchDecoder {
   }
 
   #keyOf(name: string, { rows, table }: FittedBatch): BatchKey {
-    const fingerprint = batchFingerprint(rows);
     return {
       name,
       number: this.#numbers.next(`${table.uuid}/${name}`),
-      fingerprint,
-      formerFingerprint: formerFingerprint(rows, fingerprint),
+      fingerprint: batchFingerprint(rows),
       formerTable: table.hasKeysByName ? table.name : undefined,
     };
   }

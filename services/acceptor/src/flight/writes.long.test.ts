@@ -1,11 +1,8 @@
-import { join } from 'node:path';
-import { crc32 } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { barrier, callAction } from '@signaldb/protocol';
 import { until } from '@signaldb/runtime/testing/until';
-import { openLog } from '@signaldb/wal';
 import {
   Bool,
   Field,
@@ -21,7 +18,6 @@ import {
 } from 'apache-arrow';
 import { createHarness, type Harness, type RunningAcceptor, type Transport } from '../testing/harness.ts';
 import type { StandInWriter } from '../testing/stand-in-writer.ts';
-import { arrowKind, encodeArrowPayload } from '../wal/log-record.ts';
 
 const schemaJson = JSON.stringify({
   fields: [
@@ -132,13 +128,6 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
   });
   const diskLsns = (acks: Record<string, unknown>[]) =>
     acks.filter((ack) => ack.durability_level === 'disk').map((ack) => ack.lsn);
-  /** Of a row without an amount: the number of rows, the length and the bytes of the name, and the missing amount. */
-  function crcOfOlderVersion(name: string): string {
-    const numbers = [Float64Array.of(1), Int32Array.of(name.length)].map(({ buffer }) => Buffer.from(buffer));
-    const crc = crc32(Buffer.concat([...numbers, Buffer.from(name), Buffer.of(0), Buffer.alloc(8)]));
-    return crc.toString(16).padStart(8, '0');
-  }
-
   it('count the batches of each key, however the write request comes', async () => {
     await withWriter();
     const messages = [keyed('k', 'a'), keyed('other', 'b'), keyed('k', 'c'), { batch: sales(['d']) }, keyed('k', 'a')];
@@ -155,38 +144,6 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     await acceptor.close();
     const again = await harness.start();
     await expect(exchange(again.flight, [keyed('k', 'a'), keyed('k', 'c')])).rejects.toMatchObject(refused);
-  });
-
-  it('name their rows to writers by the fingerprint of the version before, too, while a client may repeat them there', async () => {
-    await withWriter();
-    const batch = batchOf({ name: vectorFromArray(['a'], new Utf8()) });
-    await exchange(acceptor.flight, [{ appMetadata: bytes({ table_name: 'sales', idempotency_key: 'k' }), batch }]);
-    const crc = crcOfOlderVersion('a');
-    const keys = () => writer.messages.flatMap((message) => (message.kind === 'batch' ? message.repeatKeys : []));
-    await until(() => keys().length > 0, 'the writer has the rows');
-    expect(keys()).toEqual([
-      [1, expect.stringMatching(new RegExp(`/k/0/${crc}$`))],
-      [1, expect.not.stringContaining(crc)],
-    ]);
-  });
-
-  it('know the key of a write in the log of an older version, whose fingerprints had columns without values, too', async () => {
-    const tableUuid = (await harness.catalog.loadTable('default', 'sales')).metadata['table-uuid'];
-    const batch = batchOf({ name: vectorFromArray(['a'], new Utf8()) });
-    await acceptor.close();
-    const log = await openLog({ dir: join(harness.dir, 'wal') });
-    const { lsn, durable } = log.append({
-      kind: arrowKind,
-      tenant: 'default',
-      idempotencyKey: `${tableUuid}/k/0`,
-      fingerprint: crcOfOlderVersion('a'),
-      payload: encodeArrowPayload({ table: 'sales', tableUuid }, batch),
-    });
-    await durable;
-    await log.close();
-    const again = await harness.start();
-    const messages = [{ appMetadata: bytes({ table_name: 'sales', idempotency_key: 'k' }), batch }];
-    expect(diskLsns(await exchange(again.flight, messages))).toEqual([lsn]);
   });
 
   it('take a key anew for a table that was dropped and made again', async () => {

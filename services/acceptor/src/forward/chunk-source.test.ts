@@ -194,7 +194,7 @@ describe('the cuts of metrics', () => {
       undefined,
       new SeriesRegistry({ nowMs: () => nowMs }),
     );
-    source = chunksAfter({ log, live, limits, onUndecodable: async () => {}, onWaiting() {} }, 0, stop.signal, true);
+    source = chunksAfter({ log, live, limits, onUndecodable: async () => {}, onWaiting() {} }, 0, stop.signal);
     writer = new DefinedNames();
   });
 

@@ -21,18 +21,16 @@ const nearMs = 100;
 /**
  * Everything in the WAL after an LSN, in order and without an end: first from the disk, then from memory once that has
  * caught up, and from the disk again if the memory buffer was full. Each row is on disk before it is sent.
- * @param isNumbered whether the writer takes metrics as points and definitions
  */
 export async function* chunksAfter(
   o: ChunkSourceOptions,
   afterLsn: number,
   signal: AbortSignal,
-  isNumbered = false,
 ): AsyncGenerator<Chunk, void> {
   const { log, live } = o;
   let reached = afterLsn;
   // What a replay defines is always sent, so it holds for the whole stream. The live buffer may drop its definitions.
-  const session = isNumbered ? live.series.openSession('replay') : undefined;
+  const session = live.series.openSession('replay');
   const fromDisk = (through: number) => replay({ ...o, session, after: reached, through, signal });
   try {
     for (;;) {
@@ -53,7 +51,7 @@ export async function* chunksAfter(
         reached = chunk.throughLsn;
       }
       // The buffer may have rows in a numbering that the replay has made the writer forget.
-      if (session && live.series.replacements !== replacements) live.close();
+      if (live.series.replacements !== replacements) live.close();
       else o.onMode?.('live');
       for (;;) {
         const chunk = await live.next(signal);

@@ -99,8 +99,7 @@ export function forwardLog(
     progress,
     logger,
     rebalanceDelayMs: config.rebalanceDelayMs,
-    chunksAfter: (lsn, signal, isNumbered) =>
-      countingWaits(chunksAfter(source, lsn, signal, isNumbered), metrics.arrow, signal),
+    chunksAfter: (lsn, signal) => countingWaits(chunksAfter(source, lsn, signal), metrics.arrow, signal),
     onSeriesMemory: parts.onSeriesMemory,
     backlog: parts.backlog,
     onBreak: () => metrics.streamBreaks.inc(),

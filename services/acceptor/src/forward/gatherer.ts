@@ -21,7 +21,7 @@ export interface TableBatch {
   readonly firstLsn: number;
   readonly lastLsn: number;
   readonly runs: SealedBatch['runs'];
-  /** Only for metrics, if the batch has points in place of complete rows. */
+  /** Only for metrics, whose batches have points in place of complete rows. */
   readonly numbering?: SealedBatch['numbering'];
   /** They have to be sent before the points. */
   readonly definitions?: SealedBatch['definitions'];
@@ -80,8 +80,8 @@ const appenderBytes = 80 * 1024;
  */
 const replayedRequestBytesMax = 2 ** 31;
 
-/** @param session if present, metrics become points and definitions. All chunks must then reach one stream, in order */
-export function createGatherer(options: GathererOptions, session?: SeriesSession): Gatherer {
+/** Metrics become points and definitions, so all chunks of a session must reach one stream, in order. */
+export function createGatherer(options: GathererOptions, session: SeriesSession): Gatherer {
   const { attributeColumnsMax } = options;
   const idle = new Cache<Slot>({ entriesMax: idleAppendersMax }); // kept because they know their tenants' columns
   const active = new Map<string, Slot>();
@@ -94,13 +94,13 @@ export function createGatherer(options: GathererOptions, session?: SeriesSession
 
   const appenderOptions = {
     columns: { attributeColumnsMax },
-    isNumbered: session !== undefined,
-    ...(session?.purpose === 'replay' && { requestBytesMax: replayedRequestBytesMax }),
+    isNumbered: true,
+    ...(session.purpose === 'replay' && { requestBytesMax: replayedRequestBytesMax }),
   };
 
   function slotOf(tenant: string, signal: SignalName): Slot {
     // Rows that are only checked never stay, so all tenants can share an appender.
-    const name = session?.purpose === 'check' ? signal : `${signal}/${tenant}`;
+    const name = session.purpose === 'check' ? signal : `${signal}/${tenant}`;
     const found = active.get(name) ?? idle.get(name);
     const slot = found ?? {
       tenant,
@@ -133,7 +133,7 @@ export function createGatherer(options: GathererOptions, session?: SeriesSession
   return {
     stage: (tenant, signal, body, encoding) => {
       const { appender } = slotOf(tenant, signal);
-      return staged(appender, appender.append(body, encoding, session && { session, tenant }));
+      return staged(appender, appender.append(body, encoding, { session, tenant }));
     },
     add: (table, batch, { lsn, timeMs }, repeatKeys = []) => {
       const { tenant, table: name, tableUuid } = table;

@@ -38,7 +38,7 @@ export interface LiveBuffer {
   readonly series: SeriesRegistry;
   /**
    * Starts to keep rows. Returns the first LSN that is kept.
-   * @param replayed the session of the stream's replays, if the writer takes metrics as points and definitions
+   * @param replayed the session of the stream's replays
    */
   open(replayed?: SeriesSession): number;
   /** Discards all rows, which `next` reports. Also called for rows whose append failed. */
@@ -163,7 +163,7 @@ export function createLiveBuffer(
     series,
     open: (replayed) => {
       close();
-      gatherer = createGatherer(limits, replayed && series.openSession('accept', replayed));
+      gatherer = createGatherer(limits, series.openSession('accept', replayed));
       checker = createChecker(); // What the decoder has learned about columns isn't needed any more.
       cutLsn = log.nextLsn - 1;
       toldReplacements = 0;

@@ -1,7 +1,6 @@
 import type { SeriesSession } from '@signaldb/otlp-rows';
 import { createBackoff } from '@signaldb/runtime/async';
 import { type Log, type LogRecord, WalError } from '@signaldb/wal';
-import { formerFingerprint } from '../wal/batch-fingerprint.ts';
 import { contentOf, decodeArrowPayload, repeatKeys } from '../wal/log-record.ts';
 import { copiesBackoff } from '../wal/mend-log.ts';
 import { createGatherer, type Gatherer } from './gatherer.ts';
@@ -10,8 +9,8 @@ import type { BatchLimits, Chunk } from './live-buffer.ts';
 export interface ReplayOptions {
   readonly log: Pick<Log, 'read' | 'durableLsn'>;
   readonly limits: BatchLimits;
-  /** Present if the writer takes metrics as points and definitions. */
-  readonly session?: SeriesSession | undefined;
+  /** Knows which series the stream has defined. */
+  readonly session: SeriesSession;
   /** Reading starts after this LSN. */
   readonly after: number;
   /** The last LSN to read. Its record is on disk. */
@@ -77,9 +76,5 @@ function gather(gatherer: Gatherer, record: LogRecord): void {
     return;
   }
   const { batches, ...table } = decodeArrowPayload(payload);
-  const { fingerprint } = record;
-  for (const batch of batches) {
-    const former = fingerprint && formerFingerprint(batch, fingerprint);
-    gatherer.add({ tenant, ...table }, batch, record, repeatKeys(record, former));
-  }
+  for (const batch of batches) gatherer.add({ tenant, ...table }, batch, record, repeatKeys(record));
 }

@@ -19,8 +19,8 @@ export interface WriterStreamOptions {
   readonly lostLsns: readonly LsnRange[];
   /** Everything up to this LSN is committed and doesn't have to be sent. Called when the writer has taken the WAL. */
   readonly committedLsn: () => number;
-  /** Yields the rows after an LSN. If `isNumbered`, it may yield metrics as points and definitions. */
-  readonly chunksAfter: (lsn: number, signal: AbortSignal, isNumbered: boolean) => AsyncIterable<Chunk>;
+  /** Yields the rows after an LSN. */
+  readonly chunksAfter: (lsn: number, signal: AbortSignal) => AsyncIterable<Chunk>;
   /** Whether a client waits for rows that were written to a table at this LSN or later. */
   readonly isAwaited: (tableUuid: string, sinceLsn: number) => boolean;
   /** Whether the acceptor has just rejected a request for lack of time. */
@@ -40,8 +40,7 @@ export interface WriterStreamOptions {
 export async function streamToWriter(o: WriterStreamOptions): Promise<void> {
   const ended = new AbortController();
   const signal = AbortSignal.any([o.signal, ended.signal]);
-  /** Resolves to whether the writer takes points and definitions. */
-  const opened = Promise.withResolvers<boolean>();
+  const opened = Promise.withResolvers<void>();
   opened.promise.catch(() => {});
   const failure = Promise.withResolvers<never>();
   failure.promise.catch(() => {});
@@ -67,12 +66,12 @@ export async function streamToWriter(o: WriterStreamOptions): Promise<void> {
       }),
     };
     try {
-      const isNumbered = await opened.promise;
+      await opened.promise;
       const committedLsn = o.committedLsn();
       // A reader's barrier waits at the writer until it has received everything up to the WAL's end. So the writer has
       // to know which records won't be sent.
       if (committedLsn > 0) yield through({ throughLsn: committedLsn });
-      for await (const chunk of o.chunksAfter(committedLsn, signal, isNumbered)) {
+      for await (const chunk of o.chunksAfter(committedLsn, signal)) {
         o.onSending(chunk);
         yield* messagesOf(chunk, o.isAwaited, bytesOf);
         yield through({
@@ -97,9 +96,8 @@ export async function streamToWriter(o: WriterStreamOptions): Promise<void> {
       if (isFirst) {
         isFirst = false;
         clearTimeout(timer);
-        const { marks: committedLsns, series = false } = openedOf(appMetadata, o);
-        o.onOpen(committedLsns);
-        opened.resolve(series);
+        o.onOpen(openedOf(appMetadata, o).marks);
+        opened.resolve();
         continue;
       }
       o.onAck(logStreamAck.parse(appMetadata));

@@ -2,7 +2,6 @@ import { afterEach, expect, it } from '@jest/globals';
 import { type SentSeries, sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import { until } from '@signaldb/runtime/testing/until';
 import { createHarness, type Harness } from '../testing/harness.ts';
-import { createStandInWriter } from '../testing/stand-in-writer.ts';
 
 let harness: Harness;
 afterEach(() => harness.close());
@@ -80,13 +79,4 @@ it('rejects only the metric that has exploded in its namespace, by every protoco
   expect(await byEach('bank')).toEqual([true, true, true]);
   expect(await byEach('shop')).toEqual([false, false, false]);
   expect(await remoteWrite('shop', 1, 1, 'crash_loop')).toBe(true);
-});
-
-it('sends complete rows to a writer that does not ask for points', async () => {
-  harness = await createHarness('inproc');
-  const { writer } = await harness.startWriter(createStandInWriter({ series: false }));
-  const acceptor = await harness.start();
-  await sendRemoteWrite(`http://127.0.0.1:${acceptor.otlpHttpPort}`, series('ab', Date.now()));
-  await until(() => writer.rows.length === 2, 'the rows');
-  expect(writer.messages.filter((message) => 'numbering' in message && message.numbering !== undefined)).toEqual([]);
 });

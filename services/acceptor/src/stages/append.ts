@@ -105,7 +105,7 @@ export class AppendStage {
     const name = nameOfBatch(rows);
     const former = key.formerTable && { ...name, idempotencyKey: `${key.formerTable}/${key.name}/${key.number}` };
     const first = known.find(name) ?? (former ? known.find(former) : undefined);
-    if (!first || [undefined, key.fingerprint, key.formerFingerprint].includes(first.fingerprint)) return first;
+    if (!first || [undefined, key.fingerprint].includes(first.fingerprint)) return first;
     throw new Refusal(
       'key_reused',
       `batch ${key.number + 1} under the idempotency key ${JSON.stringify(key.name)} has other rows than the first time ` +
@@ -116,14 +116,14 @@ export class AppendStage {
   /** Appends a batch. @param isAwaited whether the WAL should write it at once */
   batch(rows: TableRows, isAwaited: boolean): Appended {
     const { live, metrics } = this.#options;
-    const { table, batch, key } = rows;
+    const { table, batch } = rows;
     const beganMs = performance.now();
     const payload = encodeArrowPayload(table, batch);
     const [bytes, plainBytes] = [payload.reduce((sum, part) => sum + part.length, 0), batch.data.byteLength];
     metrics.arrow.serialized(performance.now() - beganMs);
     const record = { ...nameOfBatch(rows), payload, isAwaited };
     const appended = this.#append(record, bytes, () => ({ tables: [table], rows: batch.numRows, bytes }));
-    live.add(table, batch, appended, repeatKeys(record, key?.formerFingerprint));
+    live.add(table, batch, appended, repeatKeys(record));
     metrics.arrow.batch(batch, plainBytes);
     metrics.arrow.compressed({ encodedBytes: bytes, plainBytes });
     metrics.arrow.columns(table.tableUuid, batch.schema.fields);

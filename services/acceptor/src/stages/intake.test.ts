@@ -155,7 +155,7 @@ function sendSeries(intake: Intake, names: readonly string[]) {
 
 function sendBatch(intake: Intake, name: string, fingerprint = '') {
   const batch = tableFromArrays({ n: Int32Array.of(1) }).batches[0]!;
-  const key = { name, number: 0, fingerprint, formerFingerprint: 'former' };
+  const key = { name, number: 0, fingerprint };
   const decode = async () => ({ table: { tenant: 'a', table: 't', tableUuid: 'u' }, batch, key });
   return intake.batch(intake.admit.openStream({ tenant: 'a', waitMsMax: 0 }), { bytes: 4, durability: 'disk', decode });
 }

@@ -119,8 +119,6 @@ export interface BatchKey {
   readonly number: number;
   /** A checksum of the rows. */
   readonly fingerprint: string;
-  /** The checksum that an acceptor of the previous version computes for the same rows. */
-  readonly formerFingerprint: string;
   /** The table's name, if the first release may have recorded the key under it in place of the UUID. */
   readonly formerTable?: string | undefined;
 }

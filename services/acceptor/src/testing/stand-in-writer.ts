@@ -44,9 +44,8 @@ export interface StandInWriter {
 /**
  * A writer that keeps its tables in memory and follows the protocol: it accepts each WAL under one epoch, checks the
  * order of the LSNs, keeps a watermark for each table, and skips rows up to the watermark.
- * @param series whether it takes metrics as points and definitions
  */
-export function createStandInWriter({ series = true } = {}): StandInWriter {
+export function createStandInWriter(): StandInWriter {
   const rows: CommittedRow[] = [];
   const messages: LogStreamMessage[] = [];
   const logs = new Map<string, { epoch: number; readonly marks: Map<string, number> }>();
@@ -85,7 +84,9 @@ export function createStandInWriter({ series = true } = {}): StandInWriter {
           logs.set(logId, log);
           marks = log.marks;
           lastSeen = 0;
-          yield { appMetadata: logStreamOpened.encode({ logId, epoch, marks: Object.fromEntries(marks), series }) };
+          yield {
+            appMetadata: logStreamOpened.encode({ logId, epoch, marks: Object.fromEntries(marks), series: true }),
+          };
         } else if (received.kind === 'series') {
           defined.add(received, message.batch!);
         } else if (received.kind === 'batch') {

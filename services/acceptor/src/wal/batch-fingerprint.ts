@@ -8,7 +8,13 @@ import { type Data, type FixedSizeList, type RecordBatch, Type } from 'apache-ar
  * values under nulls are, because a client that repeats a write may have built the batch anew. Covers the types that
  * user tables can have.
  */
-export const batchFingerprint = (batch: RecordBatch): string => fingerprintOf(batch.numRows, countedColumns(batch));
+export function batchFingerprint(batch: RecordBatch): string {
+  const crc = countedColumns(batch).reduce(
+    (before, column) => add(before, column, undefined),
+    numberCrc(0, batch.numRows),
+  );
+  return crc.toString(16).padStart(8, '0');
+}
 
 /** Added or reordered columns of the table don't change the checksum of the same rows. */
 const countedColumns = ({ numRows, schema, data }: RecordBatch): readonly Data[] =>
@@ -17,23 +23,6 @@ const countedColumns = ({ numRows, schema, data }: RecordBatch): readonly Data[]
     .filter(({ column }) => column.nullCount < numRows)
     .sort((a, b) => a.id - b.id)
     .map(({ column }) => column);
-
-/**
- * The checksum that the previous version computes, so that a write is recognised if it is repeated during an upgrade.
- * It includes columns without values.
- * @param fingerprint the batch's current checksum
- */
-export function formerFingerprint(batch: RecordBatch, fingerprint: string): string {
-  const { children } = batch.data;
-  const counted = countedColumns(batch);
-  const isSame = counted.length === children.length && counted.every((column, i) => column === children[i]);
-  return isSame ? fingerprint : fingerprintOf(batch.numRows, children);
-}
-
-function fingerprintOf(rows: number, columns: readonly Data[]): string {
-  const crc = columns.reduce((before, column) => add(before, column, undefined), numberCrc(0, rows));
-  return crc.toString(16).padStart(8, '0');
-}
 
 /** One byte per row: 0 if the value doesn't count. `undefined` if all values count. */
 type Mask = Uint8Array | undefined;

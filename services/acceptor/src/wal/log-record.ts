@@ -57,13 +57,11 @@ export function splitFingerprint(fingerprint = ''): { content: string | undefine
  * Keys by which writers recognise the rows of a repeated write, even if they come from another acceptor's WAL. Empty
  * for writes without an idempotency key. Different rows under the same key get different keys, so that they aren't lost
  * as a repetition.
- * @param formerFingerprint the checksum by which an acceptor of an older version may know the rows. It comes first,
- * because a writer of the previous version uses only the last key, and its acceptors have the same `fingerprint`
  */
-export function repeatKeys(
-  { idempotencyKey: key, fingerprint }: Pick<LogRecord, 'idempotencyKey' | 'fingerprint'>,
-  formerFingerprint = fingerprint,
-): readonly string[] {
+export function repeatKeys({
+  idempotencyKey: key,
+  fingerprint,
+}: Pick<LogRecord, 'idempotencyKey' | 'fingerprint'>): readonly string[] {
   if (key === undefined) return [];
   if (fingerprint === undefined) return [key];
   const { content, aliases } = splitFingerprint(fingerprint);
@@ -71,7 +69,7 @@ export function repeatKeys(
     const keys = [key, ...aliases.map((alias) => keyOfWrite(key.split('@', 1)[0]!, alias))];
     return content === undefined ? keys : keys.map((each) => `${each}/${content}`);
   }
-  return [...new Set([formerFingerprint, fingerprint])].map((each) => `${key}/${each}`);
+  return [`${key}/${fingerprint}`];
 }
 
 /**

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { ControlPlane } from '@signaldb/cluster';
 import { behindInAnyTable, type OpenedLog } from '@signaldb/protocol';
 import { createDashboardLibrary } from '../dashboards/dashboard-library.ts';
-import { createDashboardStore, type DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
+import { createDashboardStore } from '../dashboards/dashboard-store.ts';
 import type { Leases } from '../membership/leases.ts';
 import {
   checkBehind,
@@ -19,7 +19,7 @@ import { clusterState, watchClusterState } from '../state/cluster-state.ts';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { createDocumentStore } from './document-store.ts';
 
-export interface ControlPlaneParts extends Pick<DashboardStoreOptions, 'olderNodes'> {
+export interface ControlPlaneParts {
   readonly machine: Machine;
   readonly leases: Leases;
   readonly schemas: SchemaRegistry;

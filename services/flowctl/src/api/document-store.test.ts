@@ -27,11 +27,3 @@ it.each([
   await store.change({ ...key, ...fields });
   expect(await store.list({})).toHaveLength(count);
 });
-
-it.each([
-  [[], 'stored'],
-  [['old'], 'are upgraded'],
-])('with the older nodes %j, the first document: %s', async (nodes, outcome) => {
-  const store = createDocumentStore({ machine: createMemoryMachine(), now: () => 0, olderNodes: async () => nodes });
-  expect(await store.change({ ...key, json: '1' }).then(() => 'stored', String)).toContain(outcome);
-});

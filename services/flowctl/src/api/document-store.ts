@@ -4,11 +4,8 @@ import pLimit from 'p-limit';
 import type { DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
 import { proposeOrThrow } from '../state/machine.ts';
 
-/** A node without this feature stops at the command that changes a document. */
-export const documentFeature = 'documents';
-
 /** The documents in the state. It is also their gRPC service. */
-export function createDocumentStore({ machine, now, olderNodes }: DashboardStoreOptions): DocumentStore {
+export function createDocumentStore({ machine, now }: DashboardStoreOptions): DocumentStore {
   const list: DocumentStore['list'] = async ({ tenant, kind }) =>
     [...(await machine.read()).documents.values()].filter(
       (one) =>
@@ -18,14 +15,7 @@ export function createDocumentStore({ machine, now, olderNodes }: DashboardStore
     );
 
   async function apply(change: DocumentChange): Promise<null> {
-    const isFirst = (await machine.read()).documents.size === 0;
-    if (isFirst && change.json === undefined) return null;
-    const older = isFirst ? await olderNodes?.(documentFeature) : undefined;
-    if (older?.length)
-      throw new GrpcError(
-        Status.UNAVAILABLE,
-        `a ${change.kind} can't be stored until all nodes of the control plane are upgraded; these aren't: ${older.join(', ')}`,
-      );
+    if (change.json === undefined && (await machine.read()).documents.size === 0) return null;
     return proposeOrThrow(machine, { type: 'change-document', change, atMs: Math.floor(now()) });
   }
 

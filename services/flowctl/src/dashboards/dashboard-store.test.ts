@@ -9,11 +9,10 @@ import { createMemoryMachine } from '../testing/memory-machine.ts';
 import { createDashboardLibrary } from './dashboard-library.ts';
 import { createDashboardStore } from './dashboard-store.ts';
 
-function open(older: string[] = [], features: string[] = []) {
+function open() {
   const machine = createMemoryMachine();
   const clock = { ms: 5 };
-  const olderNodes = async (feature: string) => (features.includes(feature) ? [] : older);
-  const options = { machine, now: () => clock.ms, olderNodes };
+  const options = { machine, now: () => clock.ms };
   const library = createDashboardLibrary(options);
   const change = (change: LibraryChange, tenant = 'a') => library.change({ tenant, change });
   const versions = async (uid?: string, tenant = 'a') =>
@@ -60,10 +59,9 @@ it('limits each tenant, and removes all of one', async () => {
   expect(await store.list('b')).toHaveLength(1);
 });
 
-it('writes nothing that an older node would stop at', async () => {
-  const { machine, store } = open(['flowctl-0']);
+it('proposes no command that changes nothing', async () => {
+  const { machine, store } = open();
   machine.propose = () => Promise.reject(new Error('proposed'));
-  await expect(store.put(dashboard())).rejects.toThrow(/until all nodes .* flowctl-0/);
   expect(await store.remove({ tenant: 'a' })).toBe(0);
   expect(stateToJson(machine.state)).not.toContain('dashboards');
 });
@@ -76,15 +74,6 @@ it('opens the state of version 0.3, and keeps dashboards in snapshots', async ()
   const { machine, store } = open();
   await store.put(dashboard());
   expect(parseSnapshot('new', 0, serializeSnapshot({ lsn: 0, state: machine.state })).state).toEqual(machine.state);
-});
-
-it('saves with the old command while a node lacks the bin, and deletes nothing', async () => {
-  const { machine, store } = open(['flowctl-0'], ['dashboards']);
-  await store.put(dashboard());
-  expect(await store.put(dashboard())).toMatchObject({ version: 2 });
-  await expect(store.put(dashboard({ folderUid: 'f' }))).rejects.toThrow('flowctl-0');
-  await expect(store.remove(dashboard())).rejects.toThrow('flowctl-0');
-  expect(stateToJson(machine.state)).not.toContain('dashboardLibraries');
 });
 
 it('continues a dashboard of a snapshot without libraries', () => {
@@ -185,12 +174,6 @@ it('gives no owner to the folder of a file', async () => {
   await store.put(dashboard({ source: 'file', origin: '/v.json', uid: 'v', folder: 'Platform' }));
   await store.put(dashboard({ owner: 'shop', folderUid: 'f', folder: 'Platform' }));
   expect(await library.folders({ tenant: 'a' })).toEqual([{ uid: 'f', title: 'Platform', parentUid: '', version: 1 }]);
-});
-
-it('stores no owner while a node would ignore it', async () => {
-  const { store } = open(['flowctl-0'], ['dashboards', 'dashboard-library']);
-  await store.put(dashboard());
-  await expect(store.put(dashboard({ owner: 'shop' }))).rejects.toThrow('flowctl-0');
 });
 
 it("keeps a team's bin and annotations while another team fills them", async () => {

@@ -18,8 +18,6 @@ export interface DashboardStoreOptions {
   readonly machine: Pick<Machine, 'read' | 'propose'>;
   /** Unix time in milliseconds. */
   readonly now: () => number;
-  /** Returns the names of the control plane's nodes that lack a feature. */
-  readonly olderNodes?: ((feature: string) => Promise<readonly string[]>) | undefined;
 }
 
 /** For one uid, a later source is served in place of an earlier one. Within a source, the oldest record is served. */
@@ -36,51 +34,21 @@ function servedIn({ dashboards }: FlowState, tenant: string): Map<string, Dashbo
   return served;
 }
 
-/** The features without which a node stops at a command, or applies it differently. Each includes those before it. */
-export const dashboardFeatures = {
-  dashboards: 'dashboards',
-  dashboardLibraries: 'dashboard-library',
-  owners: 'dashboard-owners',
-} as const;
-
-/** The newest feature that the state uses. */
-function featureOf({ dashboards, dashboardLibraries }: FlowState): string | undefined {
-  const lists = [...dashboardLibraries.values()].flatMap(({ folders, archive, annotations }) => [
-    folders,
-    archive,
-    annotations,
-  ]);
-  if ([[...dashboards.values()], ...lists].some((list) => list.some(({ owner }) => owner)))
-    return dashboardFeatures.owners;
-  if (dashboardLibraries.size > 0) return dashboardFeatures.dashboardLibraries;
-  return dashboards.size > 0 ? dashboardFeatures.dashboards : undefined;
-}
-
-/** A command that would be rejected or change nothing stays out of the journal. It may be large, or the first of its type. */
+/** A command that would be rejected or change nothing stays out of the journal. It may be large. */
 export async function proposeChecked<T>(
-  { machine, olderNodes }: DashboardStoreOptions,
+  { machine }: DashboardStoreOptions,
   state: FlowState,
   command: Command,
 ): Promise<T> {
   const [next, outcome] = reduce(state, command);
   if (!outcome.ok) throw new GrpcError(Status[outcome.code], outcome.message);
   if (next === state) return outcome.value as T;
-  const feature = featureOf(next);
-  const older = feature && feature !== featureOf(state) ? await olderNodes?.(feature) : undefined;
-  if (older?.length)
-    throw new GrpcError(
-      Status.UNAVAILABLE,
-      `dashboards can't be stored until all nodes of the control plane are upgraded; these aren't: ${older.join(', ')}`,
-    );
   return proposeOrThrow<T>(machine, command);
 }
 
 /** The dashboards in the state. The control plane doesn't read their content. */
 export function createDashboardStore(options: DashboardStoreOptions): DashboardStore {
-  const { machine, now, olderNodes } = options;
-  const isUpgraded = async ({ dashboardLibraries }: FlowState): Promise<boolean> =>
-    dashboardLibraries.size > 0 || !(await olderNodes?.(dashboardFeatures.dashboardLibraries))?.length;
-
+  const { machine, now } = options;
   return {
     async list(tenant) {
       const state = await machine.read();
@@ -97,9 +65,7 @@ export function createDashboardStore(options: DashboardStoreOptions): DashboardS
       const before = state.dashboards.get(dashboardId(dashboard));
       // Each runner stores the same files.
       if (dashboard.source !== 'api' && before?.digest === dashboard.digest) return entryOf(before);
-      // During an upgrade, saving works as in the earlier release: without folders and versions.
-      const usesLibrary = dashboard.source === 'api' && (!!dashboard.folderUid || (await isUpgraded(state)));
-      const type = usesLibrary ? 'save-dashboard' : 'put-dashboard';
+      const type = dashboard.source === 'api' ? 'save-dashboard' : 'put-dashboard';
       return proposeChecked<DashboardEntry>(options, state, { type, dashboard, atMs: Math.floor(now()) });
     },
     async remove(key) {

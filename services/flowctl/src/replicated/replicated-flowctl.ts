@@ -4,9 +4,7 @@ import { ClusterKey, ownCertificate } from '@signaldb/cluster';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createRaftServer, type RaftServer, type RaftTransport } from '@signaldb/raft';
 import { createShutdown, type Logger, StartupError, type TlsMaterial } from '@signaldb/runtime';
-import { documentFeature } from '../api/document-store.ts';
 import { keepMetadataCopies } from '../catalog/metadata-copies.ts';
-import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import type { FlowctlDeps } from '../flowctl.ts';
 import { keepFormerFiles } from '../journal/keep-former-files.ts';
 import { finishRestore } from '../journal/replace-state.ts';
@@ -51,7 +49,8 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     opened.add('replication', { close: () => listener.close({ graceMs: 0 }) }); // Streams from other nodes never end by themselves.
     const transport = createArrowFlightTransport(endpoint, {
       server: listener,
-      features: [...Object.values(dashboardFeatures), documentFeature],
+      // A leader of 0.7 stores no first dashboard or document while a node lacks these.
+      features: ['dashboards', 'dashboard-library', 'dashboard-owners', 'documents'],
       endpointOf: (member) => nodes.endpoints.get(nameOfId(member)),
       certificateName: (member) => hostOf(nodes.endpoints.get(nameOfId(member)) ?? endpoint),
       ...ownCertificate(tls),
@@ -121,11 +120,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     };
     const { store: catalogStore } = opened.add('copies of metadata', await keepMetadataCopies(deps, replica));
     const leading = { fail: (error: unknown) => void failUnlessRemoved(error), id, nodes, server, state };
-    const olderNodes = (feature: string) => nodesWithout(feature, server, transport);
-    const turn = opened.add(
-      'services',
-      await serveInTurn({ ...deps, logger, access, olderNodes, catalogStore, ...leading }),
-    );
+    const turn = opened.add('services', await serveInTurn({ ...deps, logger, access, catalogStore, ...leading }));
     onStatus = turn.check;
     turn.check();
     opened.add('lost nodes', forgetNodes({ server, transport, nodes, logger, forgetAfterMs: config.forgetAfterMs }));
@@ -144,13 +139,6 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     await opened.run();
     throw error;
   }
-}
-
-/** The names of the nodes that lack a feature. A node that is unavailable doesn't count: an upgrade is replacing it. */
-async function nodesWithout(feature: string, server: RaftServer<Outcome>, transport: RaftTransport): Promise<string[]> {
-  const others = server.status.members.filter(({ id }) => id !== server.status.id);
-  const features = await Promise.all(others.map((node) => transport.requestFeatures?.(node).catch(() => undefined)));
-  return others.filter((_, i) => features[i]?.includes(feature) === false).map(({ id }) => nameOfId(id));
 }
 
 /** The errors in parentheses, or an empty text. */

@@ -2,7 +2,6 @@
 import { isMainThread } from 'node:worker_threads';
 import type { HeadRequest, MetricStore } from '@signaldb/metric-engine';
 import { decodeHeadParts, type HeadPart, type HeadTable, readHead } from '@signaldb/metric-engine/head';
-import { withBothSpellings } from '@signaldb/promql';
 import { headAction, restrictedHeadAction } from '@signaldb/protocol';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { fromWriter } from '../files/from-writer.ts';
@@ -81,8 +80,7 @@ async function askWriter(
 ): Promise<Uint8Array[]> {
   const body = headAction.request.encode({
     ...{ ...rest, ...listed, startMs: finite(startMs), endMs: finite(endMs) },
-    matchers: matchers.map(withBothSpellings),
-    joinsSpellings: true,
+    matchers: matchers.map(({ name, operator, value }) => [name, operator, value] as const),
     selectors: policy?.texts,
     resourceLabels: resourceLabels && [...resourceLabels],
   });

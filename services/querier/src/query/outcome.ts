@@ -12,8 +12,6 @@ export class Outcome {
   inspectedTraces = 0;
   /** How many traces a search matches, if it counts them. */
   matchedTraces: number | undefined;
-  /** Whether a search reads several tenants. */
-  joinsTenants = false;
   /** For a part of a search. */
   ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
@@ -101,7 +99,6 @@ export class Outcome {
       ...(this.isCut && { isCut: true }),
       ...(this.lacksParents && { lacksParents: true }),
       ...(this.sampled && { sampled: this.sampled }),
-      ...(this.joinsTenants && { joinsTenants: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
       ranks: this.ranks,
       stages: [...this.stages.done],

@@ -62,7 +62,6 @@ it.each(['{} >> { duration > 3s }', '{ duration < 2s } && { duration > 3s }', '{
     const ticket = { kind: 'search', q, tenant: 'two', limit: 5, spss: 3 } as const;
     const together = await querier.get({ ...ticket, otherTenants: ['nobody', 'one'] });
     expect(together.rows).toHaveLength(1);
-    expect(together.outcome.joinsTenants).toBe(true);
     expect((await querier.get(ticket)).rows).toEqual([]);
   },
 );

@@ -25,7 +25,6 @@ export async function searchTraces(
   const times = { min: ticket.start, max: ticket.end };
   const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
   const wanted = { times, columns: columnsOfSearch(query), traceIds: traceIdsOf(query.plan.found) };
-  if (ticket.otherTenants) run.outcome.joinsTenants = true;
   return useSpansOf(context, tenantsOf(ticket), wanted, run, async (tenants) => {
     const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
     const { signal, outcome } = run;

@@ -1,7 +1,7 @@
 // The ticket of a rule's query in each language, and its result as samples.
 import { labelsFrom } from '@signaldb/promql';
 import { jsonOfColumn, metricsRows, parsePromqlResult, type Ticket } from '@signaldb/protocol';
-import { classicName, type RuleQuery, type Sample, samplesOf, sqlAt } from '@signaldb/rules';
+import { classicName, type RuleQuery, type Sample, samplesOf } from '@signaldb/rules';
 import { DataType, type Field, type RecordBatch } from 'apache-arrow';
 
 const nsOf = (ms: number): bigint => BigInt(ms) * 1_000_000n;
@@ -24,8 +24,7 @@ export function ticketOf(
     case 'traceql':
       return { kind: 'metrics', tenant, q, start: nsOf(Math.max(0, timeMs - rangeMs)), end, limit, exemplars: 1 };
     case 'sql':
-      // Queriers of the previous release ignore `ruleTimeMs`, so the text has the time too.
-      return { kind: 'sql', tenant, sql: sqlAt(q, timeMs), ruleTimeMs: timeMs, rowsUntilMs };
+      return { kind: 'sql', tenant, sql: q, ruleTimeMs: timeMs, rowsUntilMs };
   }
 }
 

@@ -17,10 +17,7 @@ export const mayWait = ({ parts }: TableWriter): boolean =>
   parts.every(
     ({ log, state, chunks, firstUncommittedLsn }) =>
       firstUncommittedLsn === undefined ||
-      (log.isNumbered &&
-        state === 'open' &&
-        !log.isInputOver &&
-        chunks.every(({ spareOf, points }) => points && !spareOf)),
+      (state === 'open' && !log.isInputOver && chunks.every(({ spareOf, points }) => points && !spareOf)),
   );
 
 /** Whether a table's rows can wait for longer than `config.commitIntervalMs`, so that others have to ask for their commit. */

@@ -14,7 +14,7 @@ afterEach(() => harness.close());
 
 it('lets a trickle of spans wait after a few commits, unless a client, the acceptor or a pipeline waits for it', async () => {
   const { client } = await harness.start({ cutIntervalMs: undefined, trickleMs: 100_000_000 });
-  const stream = openStream(client, { logId: 'a', epoch: 1, tableAcks: true });
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
   const send = (lsn: number, isAwaited = false) => {
     stream.send({ ...spansOf([lsn]), isAwaited });
     stream.through(lsn);

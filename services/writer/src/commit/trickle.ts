@@ -10,8 +10,7 @@ export const mayTrickle = (context: WriterContext, table: TableWriter): boolean 
   waitsLong(context, table) &&
   table.parts.every(
     ({ log, state, chunks, firstUncommittedLsn }) =>
-      firstUncommittedLsn === undefined ||
-      ((context.hasAcceptor || log.isNumbered) && state === 'open' && !log.isInputOver && chunks.length === 0),
+      firstUncommittedLsn === undefined || (state === 'open' && !log.isInputOver && chunks.length === 0),
   );
 
 /** The WALs that a table's latest commits have come from. */

@@ -75,7 +75,7 @@ it('keeps points in memory, makes files for SQL, and commits one sorted run for 
 it('ends a stream that uses a number without its definition', async () => {
   const { client } = await harness.start(byDefault);
   const stream = openStream(client, { logId: 'a', epoch: 1 });
-  pointSender({ ...stream, raw() {} })([sample('a', 0, 1)]);
+  pointSender({ ...stream, send: (rows) => stream.send({ ...rows, definitions: undefined }) })([sample('a', 0, 1)]);
   await expect(stream.ended).rejects.toMatchObject({ code: Status.ABORTED });
 });
 

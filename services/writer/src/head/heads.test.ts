@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { hourOf } from '@signaldb/metric-engine/head';
 import { otlpMetric, otlpRequest } from '@signaldb/metric-engine/testing/otlp-points';
-import { batchesOf } from '@signaldb/metric-engine/testing/test-store';
 import { signalTableOf } from '@signaldb/tables';
+import { sealed } from '../testing/acceptor.ts';
 import { Heads } from './heads.ts';
 
 const timeMs = Date.now();
@@ -10,9 +10,13 @@ const timeMs = Date.now();
 async function commit(heads: Heads, first: number, count: number, tenant = 'shop'): Promise<void> {
   const head = heads.of(tenant, signalTableOf('metrics_gauge')!);
   const points = Array.from({ length: count }, (_, i) => ({ timeMs, asInt: 1, attributes: { id: `${first + i}` } }));
-  const { batch } = batchesOf([otlpRequest({}, otlpMetric('gauge', 'g', points))])[0]!;
+  const request = otlpRequest({}, otlpMetric('gauge', 'g', points));
+  const { batch, numbering, definitions } = sealed('metrics', [1], () => request)[0]!;
+  const stream = new AbortController();
+  await head.define(stream.signal, numbering!, definitions!);
   const open = heads.open(head, 0);
-  open.append(await head.pointsOfRows(batch), 1000);
+  open.append(head.pointsOf(stream.signal, numbering!, batch), 1000);
+  stream.abort();
   await heads.keep(head, open.generation, hourOf(timeMs), { files: [`${first}`], revision: '' });
   open.release();
 }

@@ -114,11 +114,6 @@ export class TableHead {
     return this.#withIds(points, ids);
   }
 
-  /** The same for rows with all their columns, as acceptors of version 0.3 send them. */
-  async pointsOfRows(rows: RecordBatch): Promise<RecordBatch> {
-    return this.#withIds(rows, await this.series.define(rows));
-  }
-
   #withIds({ schema, data, numRows }: RecordBatch, ids: Int32Array): RecordBatch {
     const kept = [...schema.fields.keys()].filter((i) => this.#pointColumns.includes(schema.fields[i]!.name));
     const column = makeData({ type: seriesField.type as Int32, length: numRows, nullCount: 0, data: ids });

@@ -156,10 +156,7 @@ async function receive(
         signal.throwIfAborted();
       } while (row < batch.numRows);
     } else if (message.kind === 'batch' && batch) {
-      const rows = await rowsOf(heads, log, message, batch);
-      signal.throwIfAborted();
-      if (log.isInputOver) return;
-      receiveBatch(streams, log, message, rows);
+      receiveBatch(streams, log, message, rowsOf(heads, log, message, batch));
     } else
       throw new GrpcError(Status.INVALID_ARGUMENT, `log stream: a message that does not belong here (${message.kind})`);
   }
@@ -176,12 +173,13 @@ function headOf(
   throw new GrpcError(Status.INVALID_ARGUMENT, `log stream: the table ${header.tableName} has no series`);
 }
 
-async function rowsOf(heads: Heads, log: LogStream, header: BatchHeader, batch: RecordBatch): Promise<ReceivedRows> {
+function rowsOf(heads: Heads, log: LogStream, header: BatchHeader, batch: RecordBatch): ReceivedRows {
   const head = headOf(heads, header);
   if (!head) return withVersions(log.logId, receivedRows(header, batch));
   const { numbering } = header;
-  log.isNumbered = numbering !== undefined;
-  const points = numbering === undefined ? await head.pointsOfRows(batch) : head.pointsOf(log.ended, numbering, batch);
+  if (numbering === undefined)
+    throw new GrpcError(Status.INVALID_ARGUMENT, `log stream: a batch of ${header.tableName} has no numbering`);
+  const points = head.pointsOf(log.ended, numbering, batch);
   return { ...receivedRows(header, points), head };
 }
 
@@ -199,5 +197,5 @@ function receiveBatch(
   const table = tables.get(tenant, tableName, tableUuid);
   table.receive(log, rows);
   log.work += batch.numRows + batch.data.byteLength / 128;
-  if (isAwaited && log.hasTableAcks && table.awaitStored(log, lastLsn)) commitEarly(table);
+  if (isAwaited && table.awaitStored(log, lastLsn)) commitEarly(table);
 }

@@ -52,8 +52,6 @@ export class LogStream {
   readonly logId: string;
   readonly epoch: number;
   readonly acceptorId: string;
-  /** Whether the acceptor supports acknowledgements of single tables. */
-  readonly hasTableAcks: boolean;
   /** The rows that the acceptor has lost, so that they can't be sent again. */
   readonly lostLsns: readonly LsnRange[];
   /** Repeat keys of writes that the acceptor has lost, by `tableKey`. They are needed until the table was opened. */
@@ -71,8 +69,6 @@ export class LogStream {
    * none may be stored. Resolves when the assumption is confirmed, or the stream has ended.
    */
   unconfirmed: Promise<void> | undefined;
-  /** Whether the acceptor numbers its series. It then asks for a commit before it stops. */
-  isNumbered = false;
   /** Grows with the time that it would take to send the received rows again: by 1 for a row and for 128 bytes. */
   work = 0;
   readonly #ended = new AbortController();
@@ -83,12 +79,11 @@ export class LogStream {
   readonly #changed = new WakeUp();
   #input: { readonly error?: unknown } | undefined;
 
-  constructor({ logId, epoch, acceptorId, lostLsns, tableAcks }: LogStreamOpening) {
+  constructor({ logId, epoch, acceptorId, lostLsns }: LogStreamOpening) {
     this.logId = logId;
     this.epoch = epoch;
     this.acceptorId = acceptorId;
     this.lostLsns = lostLsns;
-    this.hasTableAcks = tableAcks ?? false;
   }
 
   /** Aborted with the reason when the stream ends permanently. */
@@ -157,7 +152,7 @@ export class LogStream {
     this.#changed.wake();
   }
 
-  /** Tells the acceptor about the writer's memory. To one of an older version, that acknowledges nothing. */
+  /** Tells the acceptor about the writer's memory. */
   reportMemory(state: Pick<Acknowledgement, 'seriesMemory' | 'isCrowded'>): void {
     this.#ofTables.push({ level: 'object_storage', lsn: 0, ...state });
     this.#changed.wake();

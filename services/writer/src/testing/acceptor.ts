@@ -1,6 +1,6 @@
 // An acceptor that follows a test's script, and the request of a querier.
 import { type FlightClient, type FlightMessage, pathDescriptor } from '@signaldb/flight';
-import { createSignalAppender } from '@signaldb/otlp-rows';
+import { createSignalAppender, SeriesRegistry } from '@signaldb/otlp-rows';
 import {
   callAction,
   type HotFilesAnswer,
@@ -26,6 +26,8 @@ export interface LogRows {
   readonly runs: readonly (readonly [number, number])[];
   /** Present if the rows are points of numbered series. */
   readonly numbering?: number;
+  /** The series that the points are the first to use. */
+  readonly definitions?: RecordBatch | undefined;
   /** When the rows of each run were accepted. */
   readonly acceptedMs?: readonly number[];
   /** Whether a client waits until the rows are stored. */
@@ -87,9 +89,10 @@ export function spansOf(
 
 /** The rows of one request of OTLP's JSON for each LSN, by table. */
 export function sealed(signal: SignalName, lsns: readonly number[], request: (lsn: number) => object): LogRows[] {
-  const appender = createSignalAppender({ signal });
+  const appender = createSignalAppender({ signal, isNumbered: true });
+  const source = { session: new SeriesRegistry().openSession('replay'), tenant: 'default' };
   for (const lsn of lsns) {
-    appender.append(Buffer.from(JSON.stringify(request(lsn))), 'json');
+    appender.append(Buffer.from(JSON.stringify(request(lsn))), 'json', source);
     appender.commit(lsn);
   }
   return appender.seal();
@@ -135,7 +138,6 @@ export function openStream(
     readonly logId: string;
     readonly epoch: number;
     readonly lostLsns?: readonly LsnRange[];
-    readonly tableAcks?: boolean;
   },
 ): ScriptedStream {
   const queue: (FlightMessage | undefined)[] = [];
@@ -161,7 +163,6 @@ export function openStream(
         epoch: opening.epoch,
         acceptorId: `acceptor-${opening.logId}`,
         lostLsns: opening.lostLsns ?? [],
-        ...(opening.tableAcks && { tableAcks: true }),
       }),
     };
     for (;;) {
@@ -210,7 +211,9 @@ export function openStream(
     crowding,
     ended,
     send(...rows) {
-      for (const { tenant = 'default', table, batch, repeatKeys = [], ...header } of rows) {
+      for (const { tenant = 'default', table, batch, definitions, repeatKeys = [], ...header } of rows) {
+        const series = { kind: 'series', tenant, tableName: table, numbering: header.numbering! } as const;
+        if (definitions) push({ batch: definitions, appMetadata: logStreamMessage.encode(series) });
         const message = { kind: 'batch', tenant, tableName: table, repeatKeys, ...header } as const;
         push({ batch, appMetadata: logStreamMessage.encode(message) });
       }

@@ -5,7 +5,7 @@ import { decodeHeadParts } from '@signaldb/metric-engine/head';
 import { storeOf } from '@signaldb/metric-engine/testing/test-store';
 import { createSignalAppender, remoteWritePayload, SeriesRegistry } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
-import { callAction, headAction, logStreamMessage } from '@signaldb/protocol';
+import { callAction, headAction } from '@signaldb/protocol';
 import { createMatcher } from '@signaldb/query-kit/patterns';
 import type { LogRows, ScriptedStream } from './acceptor.ts';
 
@@ -21,9 +21,7 @@ export function pointSender(
     const payload = remoteWritePayload(remoteWriteProtobuf(series, 1), { arrivalMs: Date.now(), isSnappy: false });
     appender.append(payload, 'remote-write-1', source);
     appender.commit(++lsn);
-    for (const { definitions, ...rows } of appender.seal()) {
-      const header = { kind: 'series', tenant: 'default', tableName: rows.table, numbering: rows.numbering! } as const;
-      if (definitions) stream.raw({ batch: definitions, appMetadata: logStreamMessage.encode(header) });
+    for (const rows of appender.seal()) {
       const repeatKeys: LogRows['repeatKeys'] = repeatKey === undefined ? [] : [[lsn, repeatKey]];
       stream.send({ ...rows, repeatKeys, acceptedMs: [Date.now()] });
     }

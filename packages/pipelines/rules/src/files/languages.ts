@@ -97,26 +97,3 @@ export function likelyLanguage(expr: string): Language {
     return 'traceql';
   return /\||\}\s*!~/.test(code) ? 'logql' : 'promql';
 }
-
-const sqlTokens = new RegExp(
-  String.raw`${sqlLiterals.source}|(?<![\w.])(?:(now\s*\(\s*\)|current_timestamp\b)|((?:today|current_date)\s*\(\s*\))|(ago\s*\((?!\s*width\s*:=)))|[()]`,
-  'gi',
-);
-
-/**
- * Puts the time of an evaluation into SQL, for `now()`, `current_timestamp`, `today()` and `ago()`. The
- * text then has the same result whenever it runs.
- */
-export function sqlAt(sql: string, timeMs: number): string {
-  const now = `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')`;
-  /** For each open parenthesis, the text that closes it. */
-  const closers: string[] = [];
-  return sql.replace(sqlTokens, (token, time, date, ago) => {
-    if (time || date) return time ? now : `(${now}::DATE)`;
-    if (token === ')') return closers.pop() ?? token;
-    // The call stays, because its type depends on its place. The clock cancels out.
-    if (ago) closers.push(' AS INTERVAL))))');
-    else if (token === '(') closers.push(')');
-    return ago ? `ago(to_microseconds(epoch_us(now()) - epoch_us(${now} - CAST(` : token;
-  });
-}

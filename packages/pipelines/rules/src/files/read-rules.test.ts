@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { sqlAt } from './languages.ts';
 import { readRuleGroup, readRules } from './read-rules.ts';
 import { groupOf, parseDefinition } from './rule-group.ts';
 import { readRuleFile } from './rule-paths.ts';
@@ -142,19 +141,6 @@ test('reads a file in each encoding like a clean one', () => {
     expect(readRuleFile(join(dir, name))).toEqual(readRules(clean));
   }
   expect(() => readRuleFile(join(dir, 'missing'))).toThrow(/no such file/);
-});
-
-test('puts the time of the evaluation into SQL, but not into its strings, names and comments', () => {
-  const kept = `'it''s now()', "now()", t.now(), know() /* now() */ -- now()'\n`;
-  const time = "(TIMESTAMPTZ '1970-01-01T00:00:01.000Z')";
-  expect(sqlAt(`SELECT ${kept}, NOW( ), current_timestamp`, 1000)).toBe(`SELECT ${kept}, ${time}, ${time}`);
-});
-
-test('puts the time into ago() and today(), whatever their arguments are', () => {
-  const time = "(TIMESTAMPTZ '1970-01-01T00:00:01.000Z')";
-  expect(sqlAt("f(AGO(concat('1', ' day') /* ) */), today())", 1000)).toBe(
-    `f(ago(to_microseconds(epoch_us(now()) - epoch_us(${time} - CAST(concat('1', ' day') /* ) */ AS INTERVAL)))), (${time}::DATE))`,
-  );
 });
 
 test.each(['{ status = error }', '{ span.http.status_code >= 500 } // note', '{ duration > 1s } >> { name = "db" }'])(

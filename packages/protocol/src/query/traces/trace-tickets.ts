@@ -14,7 +14,7 @@ export const traceTickets = {
   }),
   search: fields({
     tenant: tenantName,
-    /** Tenants whose spans are searched together with those of `tenant`. The outcome then has `joinsTenants`. */
+    /** Tenants whose spans are searched together with those of `tenant`. */
     otherTenants: z.array(tenantName).optional(),
     /** TraceQL, or tags with texts that their values contain. */
     q: z.string().optional(),

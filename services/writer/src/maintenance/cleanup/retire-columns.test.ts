@@ -128,18 +128,6 @@ it('keeps the columns that its own running commit has added', async () => {
   expect(await attributes()).toContain('span.second string');
 });
 
-it('retires nothing while a writer of 0.6 runs', async () => {
-  await harness.close();
-  const metadata = { maintenance: 'round-robin' };
-  harness = await openHarness({
-    services: [{ serviceId: 'old', type: 'writer', role: 'writer', healthy: true, metadata } as never],
-  });
-  const { writer, commit } = await crowd();
-  await commit(3, { second: text, third: text });
-  await writer.maintain();
-  expect(await attributes()).toContain('span.k string');
-});
-
 it("leaves the table's revision as it is, also after another engine has dropped a column", async () => {
   const { writer, commit } = await crowd();
   await commit(3, { second: text, third: text });

@@ -1,9 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { rendezvous } from '@signaldb/cluster';
 import type { ServiceEntry } from '@signaldb/protocol';
-import { maintainerMetadata, maintainerOf, turnOf } from './maintainer.ts';
+import { maintainerOf, turnOf } from './maintainer.ts';
 
-const writer = (serviceId: string, metadata: object = maintainerMetadata) => ({ serviceId, metadata }) as ServiceEntry;
+const writer = (serviceId: string) => ({ serviceId }) as ServiceEntry;
 const tenants = Array.from({ length: 20 }, (_, i) => `tenant-${i}`);
 
 it('gives the signals of each tenant to different writers, whatever their order', () => {
@@ -17,17 +16,10 @@ it('gives the signals of each tenant to different writers, whatever their order'
   expect(maintainerOf([], 'acme', 'logs')).toBeUndefined();
 });
 
-it('agrees with a writer of an earlier version', () => {
-  const writers = [writer('a'), writer('b', {})];
-  for (const tenant of tenants)
-    expect(maintainerOf(writers, tenant, 'logs')).toBe(rendezvous(`${tenant}/logs`, writers, (one) => one.serviceId));
-});
-
 it.each([
   ['three writers', [writer('c'), writer('a'), writer('b')], 'logs', ['1/3', '2/3', '0/3']],
   ['a writer that the others take for lost', [writer('a'), writer('b')], 'traces', ['0/2', '1/2', '']],
   ['one writer', [writer('a')], 'traces', ['', '', '']],
-  ['a writer of version 0.6', [writer('a'), writer('b', { maintenance: 'round-robin' })], 'traces', ['', '', '']],
   ['another table', [writer('a'), writer('b')], 'orders', ['', '', '']],
 ])('divides the hours with %s', (_, writers, table, turns) => {
   const found = ['a', 'b', 'c'].map((id) => turnOf(writers, id, table));

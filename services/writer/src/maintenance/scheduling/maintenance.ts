@@ -42,8 +42,6 @@ export interface MaintenanceOptions {
   readonly isOwn: (tenant: string, table: string) => boolean;
   /** This writer's turn among those that divide the hours of a table once it is large. */
   readonly turnOf?: (table: string) => Turn | undefined;
-  /** Whether all writers know of retired columns. Default: yes. */
-  readonly mayRetire?: () => boolean;
   /** Default: 1. */
   readonly tablesAtOnce?: number;
 }
@@ -128,7 +126,6 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       if (isAllTurn && !takesPart(table) && mayDivide(table.name)) await catchUp(table);
       if (takesPart(table)) await visit(table, lane, how);
       else visits.get(table.state.metadata['table-uuid'])?.assign(false, undefined);
-      if (options.mayRetire?.() === false) return;
       await retireColumns(own, table).catch((err) => {
         if (!stopping.aborted) logger.warn({ err, tenant: table.tenant, table: table.name }, 'cannot retire columns');
       });
