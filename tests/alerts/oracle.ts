@@ -50,7 +50,7 @@ const catchUpMs = 30 * second;
 const holeMs = 45 * second;
 /** SignalDB says within this time that its senders are silent. */
 const silenceMsMax = 3 * minute;
-/** For queries, checkpoints and requests, and for the first trial of new slow rules. */
+/** For queries, checkpoints and requests, and for the first second of each slow rule. */
 const slackMs = 15 * second;
 
 /** One series at one receiver. */

@@ -12,9 +12,9 @@ interface AlertBug extends PlantedBug {
 /** Bugs that the simulation has to find, each with the violation that it causes. */
 export const plantedBugs: Readonly<Record<string, AlertBug>> = {
   'shared-query-slots': {
-    file: `${runner}/query-scheduler.ts`,
-    from: 'this.#known.get(text) ?? this.#trial',
-    to: 'this.#levels[2]',
+    file: `${runner}/sql-slots.ts`,
+    from: 'return preemption.abort();',
+    to: 'return;',
     violation: /(lost|late) page/,
   },
   'rules-wait-in-order': {

@@ -1,4 +1,4 @@
-// Runs a scenario: the runner's real supervisor, groups, scheduler and notifier, and the control plane's real store of
+// Runs a scenario: the runner's real supervisor, groups, SQL slots and notifier, and the control plane's real store of
 // rules. Only the clock, the queriers, the acceptors and the receivers are simulated.
 import { setMaxListeners } from 'node:events';
 import { createRandom, type Random } from '../../bench/shop/random.ts';
@@ -224,7 +224,7 @@ class World {
     return { serviceId, supervisor, kill };
   }
 
-  #storage({ scheduler, signal }: Parameters<StorageFactory>[0], clock: Clock): RuleStorage {
+  #storage({ group, sqlSlots, signal }: Parameters<StorageFactory>[0], clock: Clock): RuleStorage {
     const work = (ms: number, until: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         until.throwIfAborted();
@@ -237,7 +237,8 @@ class World {
       });
     return {
       query: (query) =>
-        scheduler.run(query.expr, signal, async (attempt) => {
+        // Every query passes the slots, as if the alerts' rules were SQL too.
+        sqlSlots.run(group, signal, async (attempt) => {
           if (this.#has(({ kind }) => kind === 'queriers-down')) throw new UnavailableError('no querier is available');
           const samples = this.#data.query(query, clock.now());
           const slow = query.language === 'sql' ? this.#scenario.slowRules[Number(query.expr.slice(7))] : undefined;

@@ -15,16 +15,19 @@ export const queryOrigin = fields({
   share: z.string().optional(),
   /** The rule whose query this is. Rules have slots of their own. */
   rule: z.string().optional(),
+  /** The id of the rule's group. Groups take turns for those slots. */
+  group: z.string().optional(),
 });
 export type QueryOrigin = Readonly<z.output<typeof queryOrigin>>;
 
 /** The origin of a rule's query. @param owner the owner of the rule's group, if it has one */
-export const ruleOrigin = (rule: string, owner = ''): QueryOrigin => ({
+export const ruleOrigin = (rule: string, owner = '', group = ''): QueryOrigin => ({
   id: crypto.randomUUID(),
   account: '',
   owner: '',
   share: `rules/${owner}`,
   rule,
+  group,
 });
 
 /**

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import type { Tail, TailRequest } from './ask-logs.ts';
 import { SharedBarrier } from './shared-barrier.ts';
 
@@ -85,33 +85,4 @@ describe('SharedBarrier', () => {
     asked[2]!.answer();
     await expect(next).resolves.toEqual({ files: [], gaps: [] });
   });
-});
-
-describe('a request that has waited elsewhere', () => {
-  afterEach(() => void jest.restoreAllMocks());
-
-  it.each([
-    ['runs, and began during the wait', { waitedMs: 1001 }, true],
-    ['has ended, and began during the wait', { waitedMs: 1001, endedMs: 500 }, true],
-    ['runs, but began before the wait', { waitedMs: 1000 }, false],
-    ['has ended, and began before the wait', { waitedMs: 1000, endedMs: 500 }, false],
-    ['ended too long ago', { waitedMs: 9000, endedMs: 500, atMs: 2501 }, false],
-    ['lacks a table', { waitedMs: 1001, first: of('a', ['logs']) }, false],
-    ['lacks times', { waitedMs: 1001, first: of('a', ['logs', 'traces'], 1n) }, false],
-    ['is another tenant’s', { waitedMs: 1001, first: of('b', ['logs', 'traces']) }, false],
-  ] as [string, { waitedMs: number; endedMs?: number; atMs?: number; first?: TailRequest }, boolean][])(
-    'and a barrier that %s',
-    async (_, { waitedMs, endedMs, atMs = 1000, first = of('a', ['logs', 'traces']) }, isShared) => {
-      const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
-      const { asked, barrier } = scripted();
-      const tail = barrier.tail(first);
-      if (endedMs) {
-        clock.mockReturnValue(endedMs);
-        asked[0]!.answer();
-        await turn();
-      }
-      clock.mockReturnValue(atMs);
-      expect(barrier.tail(of('a', ['traces']), waitedMs) === tail).toBe(isShared);
-    },
-  );
 });

@@ -29,7 +29,7 @@ const movedShareMax = 1 / 4;
 
 /** All fields of a ticket that a refresh repeats, and the length of its range as a power of two. */
 function keyOf(ticket: AnsweredTicket): string {
-  const { start, end, startMs, endMs, origin, view, waitedMs, ...same } = ticket as unknown as Record<string, unknown>;
+  const { start, end, startMs, endMs, origin, view, ...same } = ticket as unknown as Record<string, unknown>;
   const text = JSON.stringify(same, (_, value) => (typeof value === 'bigint' ? String(value) : value));
   return `${Math.round(Math.log2(timesOf(ticket).lengthMs))} ${text}`;
 }

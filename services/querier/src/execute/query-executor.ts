@@ -1,4 +1,4 @@
-// Plans a query, and runs its parts on the main thread and its helpers. services/querier/docs/read-path.md#plans has the reasons.
+// Plans a query, and runs its parts on the main thread and its helpers. services/querier/docs/plans.md#plans has the reasons.
 import { GrpcError, Status } from '@signaldb/grpc';
 import { executePlan, type Plan, planAt, planOf, type Split, splitOf } from '@signaldb/split';
 import type { RecordBatch } from 'apache-arrow';

@@ -90,7 +90,7 @@ function hasManyRows({ rollUps }: MetricStore, { tables }: TenantTables): boolea
 }
 
 async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run: QueryRun): Promise<RecordBatch[]> {
-  const { tenant, otherTenants, q, endMs, stepMs, lookbackMs, view, waitedMs, isRepeated } = ticket;
+  const { tenant, otherTenants, q, endMs, stepMs, lookbackMs, view, isRepeated } = ticket;
   const startMs = stepMs === undefined ? endMs : ticket.startMs;
   const { promqlSamplesMax: samplesMax, promqlSeriesMax: seriesMax, promqlStepsMax: stepsMax } = context.config;
   const expression =
@@ -107,7 +107,7 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
   const isHourly = stepMs === undefined || (stepMs % hourMs === 0 && (startMs % hourMs === 0 || stepMs > 2 * hourMs));
   const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
   const usesRollUps = selectors.some((one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : pagedMsMin));
-  const request = { tenant, otherTenants, times, view, waitedMs, usesRollUps };
+  const request = { tenant, otherTenants, times, view, usesRollUps };
   const result = await useMetrics(context, request, run, (store, listed, stores) => {
     // A thread would first have to copy these samples from the writers, with the labels of all their series.
     if (!store.rollUps && isMostlyInHeads(listed)) run.stayOnMainThread?.();

@@ -22,7 +22,7 @@ export interface MetricContext extends ScanContext, HeadOrigins {
   readonly config: QuerierConfig;
 }
 
-interface MetricRequest extends Pick<ReadRequest, 'view' | 'waitedMs'> {
+interface MetricRequest extends Pick<ReadRequest, 'view'> {
   readonly tenant: string;
   readonly otherTenants?: readonly string[] | undefined;
   readonly times: Times;
@@ -36,7 +36,7 @@ interface MetricRequest extends Pick<ReadRequest, 'view' | 'waitedMs'> {
  */
 export function useMetrics<T>(
   context: MetricContext,
-  { times: wanted, view, waitedMs, usesRollUps = false, ...tenants }: MetricRequest,
+  { times: wanted, view, usesRollUps = false, ...tenants }: MetricRequest,
   run: QueryRun,
   work: (store: MetricStore, listed: TenantTables, all: TenantStores) => Promise<T>,
 ): Promise<T> {
@@ -51,7 +51,6 @@ export function useMetrics<T>(
     tables: metricTables,
     times,
     view,
-    waitedMs,
     isLazy: usesRollUps,
   }));
   return scanTables(context, requests, run, async (listed) => {

@@ -65,7 +65,7 @@ const opensAtOnce = 96;
  */
 export function scanTables<T>(
   { reader, rowGroups }: ScanContext,
-  requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times' | 'view' | 'waitedMs' | 'isLazy'>[],
+  requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times' | 'view' | 'isLazy'>[],
   run: QueryRun,
   work: (tenants: readonly TenantTables[]) => Promise<T>,
 ): Promise<T> {

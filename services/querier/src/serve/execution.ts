@@ -1,16 +1,16 @@
-import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { GrpcError, Status } from '@signaldb/grpc';
 import { DamagedFileError } from '@signaldb/parquet';
-import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
+import type { DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
-import { Task, taskOf } from '@signaldb/runtime/scheduler';
+import { Task } from '@signaldb/runtime/scheduler';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { taskPathOf } from '../query/ticket-keys.ts';
-import type { QuerySlots } from './query-slots.ts';
+import { busyError, type QuerySlots } from './query-slots.ts';
 import type { Listed, RunningQueries } from './running-queries.ts';
 
 export interface ExecutionOptions {
@@ -96,35 +96,33 @@ export class Execution {
       this.#leave.push(await this.#options.guard.admitQuery(signal, this.#ticket.origin?.rule !== undefined));
     } catch (error) {
       if (signal.aborted || !(error instanceof GrpcError)) throw error;
-      // Tells routers to ask another querier.
-      throw new GrpcError(error.code, error.details, new Metadata({ [busyHeader]: 'true' }));
+      throw busyError(error.details);
     }
   }
 
   /** Admits and runs work in this process, which the guard may end. SQL is ended together with its own process instead. */
-  compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
+  async compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
     const { guard, slots } = this.#options;
-    const isRule = this.#ticket.origin?.rule !== undefined;
-    const advice = 'and this query used the most; read fewer rows, raise the limit, or try again later';
-    const end = (reason: string) => this.#stop.abort(new GrpcError(Status.RESOURCE_EXHAUSTED, `${reason}, ${advice}`));
-    const attempt = async (signal: AbortSignal): Promise<T> => {
-      try {
-        await this.admit();
-        this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end, isReserved: isRule }));
-        await taskOf(signal).begin();
-        this.run.outcome.restart();
-        return await work({ ...this.run, signal });
-      } finally {
-        for (const leave of this.#leave.splice(0)) leave();
-      }
-    };
     const { signal } = this.run;
-    // Runners limit the queries of rules.
-    if (slots && !isRule) return slots.run(this.#ticket, { signal, limitMs: this.#limitMs }, attempt);
-    const task = new Task(taskPathOf(this.#ticket)).follow(signal);
-    return attempt(signal).finally(() => {
-      if (isRule) this.run.outcome.workedMs = Math.ceil(task.usedMs + task.elsewhereMs);
-    });
+    const isRule = this.#ticket.origin?.rule !== undefined;
+    const abort = (reason: unknown): void => this.#stop.abort(reason);
+    // Nobody waits for a rule, and its evaluation would be lost. So its time limit begins anew.
+    const onSlot = (): unknown => isRule && this.#timer.refresh();
+    using claim = slots?.claim({ ticket: this.#ticket, signal, limitMs: this.#limitMs, abort, onSlot });
+    const task = (claim?.task ?? new Task(taskPathOf(this.#ticket))).follow(signal);
+    const isPaused = (): boolean => claim?.isPaused ?? false;
+    const end = (shortage: string): void => abort(outOfMemory(shortage, isPaused()));
+    try {
+      await claim?.enterTeam();
+      await this.admit();
+      this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end, isPaused, isReserved: isRule }));
+      await task.begin();
+      const result = await work(this.run);
+      signal.throwIfAborted();
+      return result;
+    } finally {
+      for (const leave of this.#leave.splice(0)) leave();
+    }
   }
 
   succeed(): void {
@@ -163,6 +161,14 @@ export const limitOf = (config: QuerierConfig, setting: 'sqlTimeoutMs' | 'queryT
 });
 
 const tooLong = ({ message }: TimeLimit): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, message);
+
+const outOfMemory = (shortage: string, isPaused: boolean): GrpcError =>
+  isPaused
+    ? busyError(`${shortage}, and this query was waiting for other heavy ones; try again in a moment`)
+    : new GrpcError(
+        Status.RESOURCE_EXHAUSTED,
+        `${shortage}, and this query used the most; read fewer rows, raise the limit, or try again later`,
+      );
 
 export const endOf = ({ code }: GrpcError): QueryEnd =>
   code === Status.INTERNAL || code === Status.DATA_LOSS ? 'failed' : 'refused';

@@ -1,46 +1,46 @@
-// Which queries of PromQL, LogQL and TraceQL may run: packages/platform/runtime/docs/priorities.md.
+// Which queries of PromQL, LogQL and TraceQL may run: services/querier/docs/plans.md#slots.
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
-import { orAfter } from '@signaldb/runtime/async';
-import { Cache } from '@signaldb/runtime/cache';
-import { Slots, smallQueryMsMax, Task } from '@signaldb/runtime/scheduler';
+import { type SlotRequest, Slots, Task } from '@signaldb/runtime/scheduler';
 import { QueryQueue } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
-import { panelKeyOf, taskPathOf } from '../query/ticket-keys.ts';
+import { panelOf, taskPathOf } from '../query/ticket-keys.ts';
 
-/** A query waits for at most this share of its time limit. */
+/** A query waits until this share of its time limit has passed. */
 const waitShare = 0.75;
 
-/** A quantile or a threshold hardly changes a query's cost. The name of a pod or a namespace may. */
-const withoutNumbers = (text: string): string => text.replace(/("[^"]*")|\b\d+\b/g, '$1');
+/** Routers and runners try another querier after this error. */
+export const busyError = (message: string): GrpcError =>
+  new GrpcError(Status.RESOURCE_EXHAUSTED, message, new Metadata({ [busyHeader]: 'true' }));
 
-const tooMany = (): GrpcError =>
-  new GrpcError(
-    Status.RESOURCE_EXHAUSTED,
-    'too many heavy queries are running, and this one got no turn; try again in a moment, or narrow its range or its selectors',
-    // Tells routers to ask another querier.
-    new Metadata({ [busyHeader]: 'true' }),
-  );
+const noSlot =
+  'too many heavy queries are running, and this one got no slot; try again in a moment, or narrow its range or its selectors';
 
-/** What a query has to keep to. */
-export interface QueryBounds {
+/** The query that needs slots. */
+export interface Claimant {
+  readonly ticket: DescribedTicket;
   readonly signal: AbortSignal;
   readonly limitMs: number;
+  abort(reason: unknown): void;
+  /** Called each time that it gets a slot. */
+  onSlot(): void;
 }
 
-/** Small queries run at once. Heavy ones need a slot. */
-export class QuerySlots {
-  readonly #slots: Slots;
-  readonly #teams: QueryQueue;
-  readonly #pauseMsMax: number;
-  /** For how long the last query of the same panel has worked. */
-  readonly #costs = new Cache<number>({ bytesMax: 1 << 20 });
+/** The slots of each level, from level 1 on. */
+type Levels = readonly [Slots, Slots];
 
-  /** @param pauseMsMax a query that waits longer for a slot frees its memory, and starts again when it has one */
-  constructor(config: Pick<QuerierConfig, 'teamQueriesMax' | 'queryTimeoutMs'>, slots: number, pauseMsMax = 2000) {
-    const { teamQueriesMax, queryTimeoutMs } = config;
-    this.#slots = new Slots(slots);
-    this.#pauseMsMax = pauseMsMax;
+/** A multilevel feedback queue. A query begins at once, and pauses at each level of its task until it has a slot there. */
+export class QuerySlots {
+  readonly #ofPeople: Levels;
+  readonly #ofRules: Levels;
+  readonly #teams: QueryQueue;
+
+  constructor(
+    { teamQueriesMax, queryTimeoutMs }: Pick<QuerierConfig, 'teamQueriesMax' | 'queryTimeoutMs'>,
+    count: number,
+  ) {
+    this.#ofPeople = [new Slots(count), new Slots(count)];
+    this.#ofRules = [new Slots(count), new Slots(count)];
     this.#teams = new QueryQueue({
       runningMax: Number.POSITIVE_INFINITY,
       shareRunningMax: teamQueriesMax,
@@ -50,88 +50,87 @@ export class QuerySlots {
     });
   }
 
-  /** Whether any heavy query waits for a slot. */
+  /** Whether any heavy query of a person waits for a slot. */
   get hasWaiting(): boolean {
-    return this.#slots.hasWaiting;
+    return this.#ofPeople.some(({ hasWaiting }) => hasWaiting);
   }
 
-  /** Runs a query once or twice, each time with the signal of a task. @throws GrpcError RESOURCE_EXHAUSTED */
-  async run<T>(ticket: DescribedTicket, bounds: QueryBounds, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const key = panelKeyOf(ticket, withoutNumbers);
-    // The cost of one trace says nothing about the next.
-    const knownMs = ticket.kind === 'trace' ? 1 : (this.#costs.get(key) ?? 0);
-    const remember = ({ usedMs, elsewhereMs }: Task): unknown =>
-      this.#costs.set(key, Math.max(1, usedMs + elsewhereMs), 100 + key.length);
-    // Each order of cost takes its own turns, so a person's quick panels pass their slow ones.
-    const order = knownMs === 0 ? 'new' : String(Math.max(0, Math.ceil(Math.log2(knownMs / smallQueryMsMax) / 2)));
-    const sources = [...taskPathOf(ticket).slice(1), order];
-    const panel = key.replace(/"[^"]*"|\d+/g, '');
+  /** Dispose of the result when the query has ended. */
+  claim(claimant: Claimant): Claim {
+    const { origin, thread } = claimant.ticket;
+    if (origin?.rule !== undefined) return new Claim(claimant, this.#ofRules);
+    return new Claim(claimant, this.#ofPeople, thread === undefined && origin?.share ? this.#teams : undefined);
+  }
+}
+
+/** One query's way through the levels. */
+export class Claim {
+  readonly task: Task;
+  /** Whether it waits for a slot. */
+  isPaused = false;
+  readonly #claimant: Claimant;
+  readonly #levels: Levels;
+  readonly #teams: QueryQueue | undefined;
+  readonly #beganMs = performance.now();
+  #slot: Disposable | undefined;
+  #leaveTeam: (() => void) | undefined;
+  /** Ends a wait for a slot. Most queries never need it. */
+  #ended: AbortController | undefined;
+
+  constructor(claimant: Claimant, levels: Levels, teams?: QueryQueue) {
+    this.#claimant = claimant;
+    this.#levels = levels;
+    this.#teams = teams;
+    const { ticket } = claimant;
+    const path = taskPathOf(ticket);
+    const onLevel = (level: number): Promise<void> => this.#enter(level);
+    this.task = new Task(path[0] === 'rules' ? path : [...path, panelOf(ticket)], { onLevel });
+  }
+
+  /** Waits until the query's team has room for it. @throws GrpcError RESOURCE_EXHAUSTED; the signal's reason */
+  async enterTeam(signal = this.#claimant.signal): Promise<void> {
+    const { tenant, origin } = this.#claimant.ticket;
+    this.#leaveTeam = await this.#teams?.enter(tenant, signal, origin?.share);
+  }
+
+  async #enter(level: number): Promise<void> {
+    const { ticket, limitMs, abort, onSlot } = this.#claimant;
     // Its query holds a slot at another querier. If parts waited, two queriers could wait for each other.
     const isPart = ticket.thread !== undefined;
-    let task: Task | undefined;
-    let slot: Promise<Disposable | undefined> | undefined;
-    let ended: AbortController | undefined;
-    const claim = (): Promise<Disposable | undefined> => {
-      ended ??= new AbortController();
-      slot ??= this.#slots.take({
-        sources,
-        panel,
-        signal: AbortSignal.any([bounds.signal, ended.signal]),
-        waitMsMax: isPart ? 0 : waitShare * bounds.limitMs,
-        blockedMs: () => task?.blockedMs ?? 0,
-      });
-      return slot;
-    };
-    const { tenant, origin } = ticket;
-    let place: Promise<() => void> | undefined;
-    const enterTeam = async (signal: AbortSignal): Promise<void> => {
-      if (origin?.share && !isPart) place = this.#teams.enter(tenant, signal, origin.share);
-      await place;
-    };
-    const leaveTeam = (): void =>
-      void place?.then(
-        (leave) => leave(),
-        () => {},
-      );
-    async function attempt(own: Task, signal: AbortSignal): Promise<T> {
-      task = own.follow(signal);
-      await enterTeam(signal);
-      return work(signal).finally(leaveTeam);
-    }
+    if (isPart && this.#slot) return;
+    this.#ended ??= new AbortController();
+    const signal = AbortSignal.any([this.#claimant.signal, this.#ended.signal]);
+    this.#release();
+    this.isPaused = true;
     try {
-      if (knownMs <= smallQueryMsMax) {
-        const trial = new AbortController();
-        let isOver = false;
-        const onHeavy = async (): Promise<void> => {
-          if (isOver) return;
-          leaveTeam();
-          if (!(await orAfter(claim(), this.#pauseMsMax))) trial.abort();
-          else if (!isOver) await enterTeam(trial.signal).catch(() => trial.abort());
-        };
-        task = new Task(['queries', ...sources, panel], { onHeavy });
-        const abort = (): void => trial.abort(bounds.signal.reason);
-        bounds.signal.throwIfAborted();
-        bounds.signal.addEventListener('abort', abort);
-        try {
-          const result = await attempt(task, trial.signal);
-          trial.signal.throwIfAborted();
-          remember(task);
-          return result;
-        } catch (error) {
-          if (bounds.signal.aborted && slot) remember(task);
-          if (!trial.signal.aborted || bounds.signal.aborted) throw error;
-        } finally {
-          isOver = true;
-          bounds.signal.removeEventListener('abort', abort);
-        }
-        task = undefined;
-      }
-      if (!(await claim())) throw bounds.signal.reason ?? tooMany();
-      const heavy = new Task(['heavyQueries', ...sources]);
-      return await attempt(heavy, bounds.signal).finally(() => remember(heavy));
+      const waitMsMax = isPart ? 0 : Math.max(0, this.#beganMs + waitShare * limitMs - performance.now());
+      const blockedMs = (): number => this.task.blockedMs;
+      this.#slot = await this.#levels[level - 1]!.take({ ...lineOf(ticket, level), signal, waitMsMax, blockedMs });
+      if (!this.#slot) throw busyError(noSlot);
+      await this.enterTeam(signal);
+      onSlot();
+    } catch (error) {
+      if (!signal.aborted) abort(error);
     } finally {
-      ended?.abort();
-      void slot?.then((held) => held?.[Symbol.dispose]());
+      this.isPaused = false;
+      if (signal.aborted) this.#release();
     }
   }
+
+  #release(): void {
+    this.#slot?.[Symbol.dispose]();
+    this.#leaveTeam?.();
+  }
+
+  [Symbol.dispose](): void {
+    this.#ended?.abort();
+    this.#release();
+  }
+}
+
+/** Long rules of one group run in order. Beside each other, they might all exceed their time limit. */
+function lineOf(ticket: DescribedTicket, level: number): Pick<SlotRequest, 'sources' | 'panel'> {
+  const [, tenant, source, rule] = taskPathOf(ticket);
+  if (rule === undefined) return { sources: [tenant!, source!], panel: panelOf(ticket) };
+  return { sources: [tenant!, source!, ticket.origin?.group ?? ''], panel: level === 1 ? rule : '' };
 }

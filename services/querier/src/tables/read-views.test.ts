@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { otlpMetric, otlpRequest } from '@signaldb/metric-engine/testing/otlp-points';
-import { parsePromqlResult, ruleOrigin } from '@signaldb/protocol';
+import { parsePromqlResult } from '@signaldb/protocol';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
 
@@ -14,8 +14,8 @@ function write(timeMs = t0) {
   return world.writeMany('metrics', [Buffer.from(JSON.stringify(request))], 'json');
 }
 
-async function ask(view: string | undefined, q = 'count(g)', tenant = 'default', waitedMs?: number) {
-  const { batches, outcome } = await querier.get({ kind: 'promql', tenant, q, startMs: t0, endMs: t0, view, waitedMs });
+async function ask(view: string | undefined, q = 'count(g)', tenant = 'default') {
+  const { batches, outcome } = await querier.get({ kind: 'promql', tenant, q, startMs: t0, endMs: t0, view });
   const result = parsePromqlResult(batches);
   return outcome.status === 'COMPLETE' && 'series' in result ? result.series[0]?.values[0] : outcome.status;
 }
@@ -81,37 +81,12 @@ it('lists the rows again if those of the view are gone', async () => {
   expect(await ask('six')).toBe(expected);
 });
 
-it('serves a query from a barrier that began while it waited, unless its rows are gone or of the past', async () => {
+it('serves queries for a while after a slow barrier has ended', async () => {
   const pass = stopClock();
-  const date = jest.spyOn(Date, 'now').mockReturnValue(t0);
-  const after = (waitedMs: number) => ask(undefined, 'count(g)', 'default', waitedMs);
-  pass(3000);
-  await write();
-  const before = (await after(1)) as number;
-  await write();
-  pass(4000);
-  date.mockReturnValue(t0 + 3_600_000);
-  expect(await after(1001)).toBe(before + 1);
-  date.mockReturnValue(t0);
-  expect([await after(1001), await after(999)]).toEqual([before, before + 1]);
-  await write();
-  await world.commit();
-  expect(await after(1001)).toBe(before + 2);
-});
-
-it('asks again for its own times if the barrier of its wait lacks rows', async () => {
-  jest.spyOn(Date, 'now').mockReturnValue(t0);
-  const expected = await ask(undefined);
-  const state = { ...world.cluster.state, revision: 0 };
-  jest.spyOn(world.cluster, 'currentState').mockResolvedValueOnce({ state, isCurrent: true });
-  expect(await ask(undefined, 'count(g)', 'default', 0.001)).toBe(expected);
-});
-
-it('reports its work only for the query of a rule', async () => {
-  const ticket = { kind: 'promql', tenant: 'default', q: 'count(g)', startMs: t0, endMs: t0 } as const;
-  const workOf = async (more: object) => (await querier.get({ ...ticket, ...more })).outcome.workedMs;
-  expect([await workOf({ origin: ruleOrigin('Down', undefined) }), await workOf({})]).toEqual([
-    expect.any(Number),
-    undefined,
-  ]);
+  const state = world.cluster.currentState.bind(world.cluster);
+  const barriers = jest.spyOn(world.cluster, 'currentState').mockImplementationOnce(() => pass(3000) && state());
+  await ask('seven');
+  pass(5000);
+  await ask('seven');
+  expect(barriers).toHaveBeenCalledTimes(1);
 });

@@ -4,7 +4,7 @@ import type { Catalog } from '@signaldb/iceberg';
 import { allTime } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Tail, TailRequest } from '../barrier/ask-logs.ts';
-import { isPast, listedMsMax, type SharedBarrier } from '../barrier/shared-barrier.ts';
+import type { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { SnapshotOptions } from './committed-files.ts';
 import { type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
 
@@ -15,21 +15,29 @@ interface ViewOptions extends SnapshotOptions {
 type Snapshots = Promise<(TableSnapshot | undefined)[]>;
 
 const viewsMax = 64;
+/** A view serves queries for this long after its barrier has ended. Writers keep what they have listed for longer. */
+const listedMsMax = 2000;
 
 /** The tables of the first request. Later requests may have other times. */
 class ReadView {
-  readonly beganMs = performance.now();
+  #untilMs = Number.POSITIVE_INFINITY;
   readonly #options: SnapshotOptions;
   readonly #tail: Promise<Tail>;
   readonly #byTimes = new Map<string, Snapshots>();
 
-  constructor(options: ViewOptions, { tenant, tables, batches, waitedMs }: ViewRequest) {
+  constructor(options: ViewOptions, { tenant, tables, batches }: ViewRequest) {
     const loaded = new Map<string, ReturnType<Catalog['loadTable']>>();
     const loadTable: Catalog['loadTable'] = (namespace, name) =>
       loaded.get(name) ?? loaded.set(name, options.catalog.loadTable(namespace, name)).get(name)!;
     const lastLoaded: Catalog['lastLoaded'] = (namespace, name) => options.catalog.lastLoaded?.(namespace, name);
     this.#options = { ...options, catalog: { loadTable, lastLoaded } };
-    this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime }, waitedMs);
+    this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime }).finally(() => {
+      this.#untilMs = performance.now() + listedMsMax;
+    });
+  }
+
+  get isUsable(): boolean {
+    return performance.now() <= this.#untilMs;
   }
 
   snapshots({ tenant, tables, times, isLazy }: ViewRequest): Snapshots {
@@ -42,7 +50,6 @@ class ReadView {
 
 interface ViewRequest extends TailRequest {
   readonly view?: string | undefined;
-  readonly waitedMs?: number | undefined;
   readonly isLazy?: boolean | undefined;
 }
 
@@ -58,27 +65,15 @@ export class ReadViews {
     this.#options = options;
   }
 
-  /** The tables in the request's view, or as of a moment in its wait. Undefined if that fails: the query then lists them itself. */
+  /** The tables in the request's view. Undefined if that fails: the query then lists them itself. */
   async snapshots(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
-    if (request.view === undefined) return this.#afterWait(request);
     const key = keyOf(request);
     const known = this.#views.get(key);
-    const view =
-      known && performance.now() - known.beganMs <= listedMsMax ? known : new ReadView(this.#options, request);
+    const view = known?.isUsable ? known : new ReadView(this.#options, request);
     this.#views.set(key, view);
     const tables = await view.snapshots(request).catch(() => undefined);
     if (!tables?.every(isComplete)) this.end(request);
     return tables;
-  }
-
-  /**
-   * Shares a barrier that began while the query was queued. That barrier needs every writer, and the query may not. So
-   * after any failure or gap this returns undefined: the query then passes its own barrier, and reports that one's error.
-   */
-  async #afterWait(request: ViewRequest): Promise<Awaited<Snapshots> | undefined> {
-    if (!request.waitedMs || isPast(request)) return undefined;
-    const tables = await new ReadView(this.#options, request).snapshots(request).catch(() => undefined);
-    return tables?.every(isComplete) ? tables : undefined;
   }
 
   /** The next query of the view sees a later moment. */

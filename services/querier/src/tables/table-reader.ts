@@ -38,8 +38,6 @@ export interface ReadRequest {
   readonly part?: TablePart | undefined;
   /** Requests with the same view may get the rows of the first one's moment. Only without `part` and `timesOf`. */
   readonly view?: string | undefined;
-  /** The request may get the rows of a moment up to this long ago. Only without `part` and `timesOf`. */
-  readonly waitedMs?: number | undefined;
   /** Why the last attempt has failed. This one lists only the committed files of the last hour, which writers have too. */
   readonly storeFailure?: string | undefined;
   /** When it aborts, no further file is fetched. */
@@ -143,7 +141,7 @@ export class TableReader {
     let attempts = 0;
     return reading(async (storeFailure) => {
       outcome.restart();
-      const again = attempts++ > 0 ? { storeFailure, waitedMs: undefined } : undefined;
+      const again = attempts++ > 0 ? { storeFailure } : undefined;
       // If one request fails, the others needn't be closed: they hold nothing until a file is used.
       const openOne = (request: ReadRequest) => this.#openSettled(again ? { ...request, ...again } : request, outcome);
       const open =
@@ -228,12 +226,10 @@ export class TableReader {
   }
 
   async #open(request: ReadRequest & TailRequest, outcome: Outcome): Promise<OpenTables> {
-    const { tenant, view, waitedMs, areMarksStale, storeFailure } = request;
+    const { tenant, view, areMarksStale, storeFailure } = request;
     if (storeFailure && !this.#options.store.health) throw unreadable(storeFailure); // A directory has no copies.
     const shared =
-      (view === undefined && !waitedMs) || areMarksStale || storeFailure
-        ? undefined
-        : await this.#views.snapshots(request);
+      view === undefined || areMarksStale || storeFailure ? undefined : await this.#views.snapshots(request);
     const taken = shared ?? (await this.#snapshots(request));
     const tables = new Map<string, TableSnapshot>();
     for (const snapshot of taken) {

@@ -1,14 +1,12 @@
 import { once } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, describe, expect, it } from '@jest/globals';
 import { ClusterKey, joinAsService } from '@signaldb/cluster';
 import { createFakeControlPlane, exampleEntry } from '@signaldb/cluster/testing/fake-control-plane';
 import { addFlightService, type FlightMessage } from '@signaldb/flight';
 import { createGrpcServer } from '@signaldb/grpc';
-import { queryOutcome, type ServiceEntry, type Ticket, type TicketOf } from '@signaldb/protocol';
+import { queryOutcome, type ServiceEntry, type Ticket } from '@signaldb/protocol';
 import { UnavailableError } from '@signaldb/rules';
 import { ClusterStorage, type StorageOptions } from './cluster-storage.ts';
-import { QueryScheduler } from './query-scheduler.ts';
 
 const closers: (() => Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -61,7 +59,7 @@ async function startQuery(more: object) {
     signal: new AbortController().signal,
   });
   const ticket = { kind: 'promql', tenant: 'default', q: 'up', startMs: 0, endMs: 0, ...more } as Ticket;
-  const result = storage.run(ticket, { expr: 'up' }).catch((error) => error);
+  const result = storage.run(ticket, {}).catch((error) => error);
   await querier.asked;
   return { querier, list, result };
 }
@@ -90,31 +88,4 @@ describe.each([
     await list();
     expect(await result).toBeInstanceOf(UnavailableError);
   });
-});
-
-it('tells the querier how long a query has waited for its slot', async () => {
-  const clock = jest.spyOn(performance, 'now').mockReturnValue(0);
-  closers.push(async () => clock.mockRestore());
-  const waits: unknown[] = [];
-  async function answer({ waitedMs }: TicketOf<'promql'>) {
-    waits.push(waitedMs);
-    await setImmediate();
-    clock.mockReturnValue(performance.now() + 700);
-    return { batches: [], outcome: { status: 'COMPLETE' } };
-  }
-  const membership = { services: () => [exampleEntry('q', 'querier')] };
-  const storage = new ClusterStorage({
-    host: {
-      membership,
-      access: { teams: () => [] },
-      clients: { get() {} },
-      querier: { answer },
-    } as unknown as StorageOptions['host'],
-    config: { queryTimeoutMs: 20_000, seriesMax: 10 },
-    scheduler: new QueryScheduler(1, { now: () => 0, after: () => () => {} }),
-    ...{ tenant: 'default', retryUntilMs: 0, signal: new AbortController().signal },
-  });
-  const ticket = { kind: 'promql', tenant: 'default', q: 'up', startMs: 0, endMs: 0 } as const;
-  await Promise.all(['a', 'b', 'c'].map((expr) => storage.run(ticket, { expr })));
-  expect(waits).toEqual([0, 700, 1400]);
 });

@@ -31,9 +31,9 @@ import type { RunnerHost } from '../host.ts';
 import type { RulesConfig } from './config.ts';
 import { restricted } from './owners.ts';
 import { samplesIn, ticketOf } from './query-results.ts';
-import type { QueryScheduler } from './query-scheduler.ts';
 import { QueryStream } from './query-stream.ts';
 import { writeRequests } from './remote-write.ts';
+import type { SqlSlots } from './sql-slots.ts';
 
 export interface StorageOptions {
   readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access' | 'querier'>;
@@ -41,16 +41,13 @@ export interface StorageOptions {
   readonly tenant: string;
   /** The team with whose selectors the queries read. */
   readonly owner?: string | undefined;
-  /** Limits the queries that run at once. The wait for an available querier takes none of its slots. */
-  readonly scheduler?: QueryScheduler;
+  /** The id of the rules' group. Groups take turns for slots. */
+  readonly group?: string;
+  /** Limits the SQL statements that run at once. The wait for an available querier takes no slot. */
+  readonly sqlSlots?: SqlSlots;
   /** Until this Unix time in milliseconds, calls to unavailable services are repeated. */
   readonly retryUntilMs: number;
   readonly signal: AbortSignal;
-}
-
-interface Answer {
-  readonly batches: readonly RecordBatch[];
-  readonly outcome: QueryOutcome;
 }
 
 const writeTimeoutMs = 15_000;
@@ -79,17 +76,13 @@ export class ClusterStorage implements RuleStorage {
     return samplesIn(await this.run(ticket, query), query.language);
   }
 
-  /** The complete result of a ticket. The scheduler knows it by `expr`. */
-  run(ticket: Ticket, { name = '', expr }: Pick<RuleQuery, 'name' | 'expr'>): Promise<readonly RecordBatch[]> {
-    const { host, owner, scheduler } = this.#options;
-    return this.#call('querier', async (querier, signal) => {
-      const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner) };
-      const askedMs = performance.now();
-      // The queries in the scheduler's queue share a read barrier. Otherwise each would hold a slot for one of its own.
-      const waited = () => sent.kind === 'promql' && { waitedMs: Math.floor(performance.now() - askedMs) };
-      const fetch = (attempt: AbortSignal) => this.#fetch(querier, { ...sent, ...waited() }, attempt);
-      const answer = scheduler ? scheduler.run(expr, signal, fetch, ({ outcome }) => outcome.workedMs) : fetch(signal);
-      return (await answer).batches;
+  /** The complete result of a ticket. */
+  run(ticket: Ticket, { name = '' }: Pick<RuleQuery, 'name'>): Promise<readonly RecordBatch[]> {
+    const { host, owner, group = '', sqlSlots } = this.#options;
+    return this.#call('querier', (querier, signal) => {
+      const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner, group) };
+      const fetch = (attempt: AbortSignal) => this.#fetch(querier, sent, attempt);
+      return sqlSlots && ticket.kind === 'sql' ? sqlSlots.run(group, signal, fetch) : fetch(signal);
     });
   }
 
@@ -139,7 +132,7 @@ export class ClusterStorage implements RuleStorage {
     }
   }
 
-  async #fetch(querier: FlightClient, ticket: Ticket, signal: AbortSignal): Promise<Answer> {
+  async #fetch(querier: FlightClient, ticket: Ticket, signal: AbortSignal): Promise<readonly RecordBatch[]> {
     const { host, config } = this.#options;
     const timeoutMs = config.queryTimeoutMs;
     const answer =
@@ -153,7 +146,7 @@ export class ClusterStorage implements RuleStorage {
     if (outcome.status !== 'COMPLETE')
       throw new GrpcError(Status.UNAVAILABLE, `the result would be incomplete: ${outcome.reasons.join('; ')}`);
     if (outcome.isCut) throw tooLarge(`${'limit' in ticket ? ticket.limit : config.seriesMax} series`);
-    return { batches, outcome };
+    return batches;
   }
 
   #seal(message: Uint8Array): Uint8Array {
@@ -165,7 +158,7 @@ export class ClusterStorage implements RuleStorage {
   async #overFlight(querier: FlightClient, ticket: Ticket, signal: AbortSignal) {
     const { config } = this.#options;
     const limits = { signal, timeoutMs: config.queryTimeoutMs };
-    // Only the queries that run in order have a view.
+    // Only the queries of an evaluation have a view.
     const messages =
       ticket.kind === 'promql' && ticket.view !== undefined
         ? this.#stream.get(querier, ticket, limits)

@@ -105,9 +105,7 @@ export const rulesConfig = defineConfig({
     .int()
     .min(1)
     .default(2)
-    .describe(
-      'How many queries of one tenant’s rules a runner runs at once, for each of four classes of duration. Light queries have 16 times as many slots',
-    ),
+    .describe('How many fast SQL rules of one tenant or team a runner runs at once, and how many slow ones'),
   seriesMax: z
     .number()
     .int()

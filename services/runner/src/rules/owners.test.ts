@@ -27,8 +27,8 @@ it.each([
     querier: { answer },
   };
   const options = { host, owner, config: {}, signal: new AbortController().signal } as unknown as StorageOptions;
-  await new ClusterStorage(options).run(ticket, { expr: '' });
-  expect(sent).toEqual([{ ...ticket, ...added, origin: expect.anything(), waitedMs: expect.any(Number) }]);
+  await new ClusterStorage(options).run(ticket, {});
+  expect(sent).toEqual([{ ...ticket, ...added, origin: expect.anything() }]);
 });
 
 it.each([

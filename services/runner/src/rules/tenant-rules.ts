@@ -16,15 +16,16 @@ import {
 } from '@signaldb/rules';
 import { succeeds } from '@signaldb/runtime/async';
 import { type Claim, GroupRun, type TenantShare } from './group-run.ts';
-import { QueryScheduler } from './query-scheduler.ts';
 import { Routing } from './routing.ts';
 import type { RulesHost } from './rules-host.ts';
+import { SqlSlots } from './sql-slots.ts';
 import { WatermarkPoller } from './watermark-poller.ts';
 
 /** Creates the storage of one evaluation. */
 export type StorageFactory = (options: {
   readonly owner: string | undefined;
-  readonly scheduler: QueryScheduler;
+  readonly group: string;
+  readonly sqlSlots: SqlSlots;
   readonly retryUntilMs: number;
   readonly signal: AbortSignal;
 }) => RuleStorage;
@@ -54,7 +55,7 @@ export class TenantRules {
   readonly #rules: RulesHost;
   readonly #storage: StorageFactory;
   /** By owner, so that one team's slow rules don't delay another's. */
-  readonly #schedulers = new Map<string | undefined, QueryScheduler>();
+  readonly #sqlSlots = new Map<string | undefined, SqlSlots>();
   /** By `ruleGroupId`, as of the last refresh that has succeeded. */
   #stored = new Map<string, StoredGroup>();
   /** By owner. */
@@ -78,7 +79,8 @@ export class TenantRules {
     this.#poller ??= this.#resumeWatermarks(outage);
     const poller = this.#poller;
     const share: TenantShare = {
-      storage: (options) => this.#storage({ ...options, scheduler: this.#schedulerOf(options.owner) }),
+      storage: (options) =>
+        this.#storage({ ...options, group: ruleGroupId(claim.record), sqlSlots: this.#sqlSlotsOf(options.owner) }),
       seriesRoom: (own) => this.#seriesRoom(own),
       neighboursOf: (owner) => this.#neighboursOf(owner),
       routing: this.routing,
@@ -111,10 +113,9 @@ export class TenantRules {
     return readers[0]?.[0];
   }
 
-  #schedulerOf(owner: string | undefined): QueryScheduler {
+  #sqlSlotsOf(owner: string | undefined): SqlSlots {
     const { config, clock } = this.#rules;
-    if (!this.#schedulers.has(owner)) this.#schedulers.set(owner, new QueryScheduler(config.queriesAtOnce, clock));
-    return this.#schedulers.get(owner)!;
+    return this.#sqlSlots.getOrInsertComputed(owner, () => new SqlSlots(config.queriesAtOnce, clock));
   }
 
   #seriesRoom(own: GroupRun): number {

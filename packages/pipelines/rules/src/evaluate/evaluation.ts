@@ -87,7 +87,6 @@ export class Evaluation {
   #open = new Set<RuleState>();
   #seriesRoom: number;
   #isOverdue = false;
-  /** This is set only while the rules run in order. */
   #views: Views | undefined;
 
   constructor(owner: EvaluatedGroup, timeMs: number, storage: RuleStorage, bounds: FullBounds) {
@@ -105,7 +104,6 @@ export class Evaluation {
     this.#open = new Set(due);
     this.#views = new Views(due, (active) => this.#dataOf(active));
     const overdue = this.#bounds.overdue?.then(() => {
-      this.#views = undefined;
       this.#isOverdue = true;
       void this.#publish();
     });

@@ -37,9 +37,10 @@ it('begins each evaluation with a new view', async () => {
   expect(await viewsOf([record('x'), record('y')], 2)).toBe('aabb');
 });
 
-it('uses no view once the evaluation is overdue', async () => {
+it('keeps the view once the evaluation is overdue, except for a rule that reads another', async () => {
   const { promise: overdue, resolve } = Promise.withResolvers<void>();
-  expect(await viewsOf([record('x'), record('y'), record('z')], 1, { overdue }, resolve)).toBe('a--');
+  const rules = [record('x'), record('y'), record('z'), record('w', 'y')];
+  expect(await viewsOf(rules, 1, { overdue }, resolve)).toBe('aaab');
 });
 
 it('begins a new view when another group has filled a gap in what a rule reads', async () => {

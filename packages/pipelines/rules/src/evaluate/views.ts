@@ -8,7 +8,7 @@ export type DataState = 'complete' | 'awaited' | 'incomplete';
 /** The completeness of this many rules is checked when a view begins. */
 const rulesPerViewMax = 64;
 
-/** The views of one evaluation, whose rules run in order. */
+/** The views of one evaluation. */
 export class Views {
   readonly #rules: readonly ActiveRule[];
   readonly #dataOf: (active: ActiveRule) => DataState;

@@ -221,4 +221,16 @@ describe('the reserve of rules and metrics', () => {
     for (let i = 0; i < 20; i++) checkAfter(1000);
     expect(ended).toEqual(expected);
   });
+
+  it.each([
+    [840, []],
+    [860, ['c', 'd']],
+  ])('with %d MiB in use, ends the paused queries %j at once', (live, expected) => {
+    const { guard, checkAfter } = querier({ live });
+    const ended: string[] = [];
+    for (const name of 'abcde')
+      guard.mayEnd({ bytes: () => 1, isPaused: () => name < 'e', end: () => ended.push(name) });
+    checkAfter(1000);
+    expect(ended).toEqual(expected);
+  });
 });

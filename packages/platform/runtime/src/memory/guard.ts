@@ -9,6 +9,8 @@ export interface Endable {
   bytes(): number;
   /** Whether it may use the reserve. It is then ended last, and only when that is used up. */
   readonly isReserved?: boolean;
+  /** Whether it only waits for a slot. It is then ended first, because little work is lost. */
+  isPaused?(): boolean;
   /** @param reason names the setting */
   end(reason: string): void;
 }
@@ -223,16 +225,24 @@ export class MemoryGuard {
 
   #endQueryIfNeeded(): void {
     const nowMs = this.#options.now();
-    if (this.#share <= this.#levels.end && this.#shortMs < shortMsMax) return;
+    if (nowMs - this.#endedAtMs < releaseMs) return;
+    for (const victim of this.#victims()) {
+      this.#endable.delete(victim);
+      victim.end(this.shortage);
+      this.onAction('query_ended');
+      this.#endedAtMs = nowMs;
+      this.#shortMs = 0;
+    }
+  }
+
+  /** The newer half of the paused queries, or else the largest query. */
+  #victims(): Endable[] {
+    const paused = this.isShort ? [...this.#endable].filter((work) => work.isPaused?.()) : [];
+    if (paused.length > 0) return paused.slice(paused.length >> 1);
+    if (this.#share <= this.#levels.end && this.#shortMs < shortMsMax) return [];
     const others = [...this.#endable].filter(({ isReserved }) => !isReserved);
     const candidates = others.length === 0 && this.#share > this.#levels.end ? [...this.#endable] : others;
-    if (candidates.length === 0 || nowMs - this.#endedAtMs < releaseMs) return;
-    const largest = candidates.reduce((a, b) => (b.bytes() > a.bytes() ? b : a));
-    this.#endable.delete(largest);
-    largest.end(this.shortage);
-    this.onAction('query_ended');
-    this.#endedAtMs = nowMs;
-    this.#shortMs = 0;
+    return candidates.length === 0 ? [] : [candidates.reduce((a, b) => (b.bytes() > a.bytes() ? b : a))];
   }
 
   #hasRoomForQuery(): boolean {

@@ -1,4 +1,4 @@
 export { measureCoreWaits, type ThreadPeriod } from './core-waits.ts';
 export { Scheduler, threadScheduler } from './scheduler.ts';
-export { Slots } from './slots.ts';
-export { inSlices, smallQueryMsMax, Task, type TaskPath, taskOf } from './task.ts';
+export { type SlotRequest, Slots } from './slots.ts';
+export { inSlices, Task, type TaskPath, taskOf } from './task.ts';

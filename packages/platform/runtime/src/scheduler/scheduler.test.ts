@@ -210,7 +210,7 @@ it('passes over a task until it is ready', async () => {
 it('holds a query when it turns heavy, counts no idle time, and ends it with its signal', async () => {
   const { host, taskFor } = simulate();
   const stop = new AbortController();
-  const task = taskFor(['queries', 'a'], { onHeavy: () => host.sleep(5000) }).follow(stop.signal);
+  const task = taskFor(['queries', 'a'], { onLevel: () => host.sleep(5000) }).follow(stop.signal);
   const ended = (async () => {
     for (; ; await taskOf(stop.signal).pause()) await host.sleep(100).then(() => host.work(10));
   })().catch((reason) => reason);

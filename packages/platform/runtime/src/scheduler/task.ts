@@ -6,13 +6,15 @@ export type TaskPath = readonly [WorkClass, ...string[]];
 
 /** How a task is scheduled. */
 export interface TaskOptions extends Partial<Pick<Scheduled, 'isReady'>> {
-  /** Called when a query turns out to be heavy. It goes on when the result has resolved. */
-  readonly onHeavy?: () => Promise<unknown>;
+  /** Called when the task reaches level 1 or 2. It goes on when the result has resolved. */
+  readonly onLevel?: (level: number) => Promise<unknown>;
   readonly scheduler?: Scheduler;
 }
 
-/** A query that has worked for longer is heavy. */
-export const smallQueryMsMax = 60;
+/** A query that has worked for longer is heavy, and reaches level 1. */
+const smallQueryMsMax = 60;
+/** After this much work it reaches level 2. */
+const mediumQueryMsMax = 1000;
 
 const resolved = Promise.resolve();
 const bySignal = new WeakMap<AbortSignal, Task>();
@@ -33,7 +35,9 @@ export class Task implements Scheduled {
   #activeAtMs: number;
   /** All promises of the task wait for the same slice. */
   #waiting: Promise<void> | undefined;
-  #heavy: Promise<unknown> | undefined;
+  #level = 0;
+  /** Set while it waits to enter its level. */
+  #entering: Promise<unknown> | undefined;
 
   constructor(path: TaskPath, options: TaskOptions = {}) {
     this.#options = options;
@@ -116,7 +120,7 @@ export class Task implements Scheduled {
 
   /** Runs a part of a query in another thread. It counts as heavy, and as working all the while. */
   async runElsewhere<T>(work: () => Promise<T>): Promise<T> {
-    await this.#becomeHeavy();
+    await this.#promote(1);
     const { host } = this.#scheduler;
     const beganMs = host.now();
     this.#partsElsewhere++;
@@ -133,7 +137,8 @@ export class Task implements Scheduled {
   }
 
   async #wait(): Promise<void> {
-    if (this.#path[0] === 'queries' && this.usedMs > smallQueryMsMax) await this.#becomeHeavy();
+    const entering = this.#promote(0);
+    if (entering) await entering;
     // Small queries of one line finish one after the other, not all at the end.
     await this.#scheduler.wait(this, Infinity, this.workClass === 'queries' && this.usedMs > 0);
     this.#waiting = undefined;
@@ -141,12 +146,19 @@ export class Task implements Scheduled {
     this.#signal?.throwIfAborted();
   }
 
-  #becomeHeavy(): Promise<unknown> | undefined {
-    if (this.#path[0] !== 'queries') return this.#heavy;
-    this.#path = ['heavyQueries', ...this.#path.slice(1)];
-    this.account = this.#scheduler.ledger.account(this.#path, workClasses.heavyQueries.weight);
-    this.#heavy = this.#options.onHeavy?.();
-    return this.#heavy;
+  #promote(leastLevel: number): Promise<unknown> | undefined {
+    const workedMs = this.usedMs + this.elsewhereMs;
+    const level = workedMs > mediumQueryMsMax ? 2 : workedMs > smallQueryMsMax ? 1 : leastLevel;
+    if (level <= this.#level || this.#entering) return this.#entering;
+    this.#level = level;
+    if (this.#path[0] === 'queries') {
+      this.#path = ['heavyQueries', ...this.#path.slice(1)];
+      this.account = this.#scheduler.ledger.account(this.#path, workClasses.heavyQueries.weight);
+    }
+    this.#entering = this.#options.onLevel?.(level).finally(() => {
+      this.#entering = undefined;
+    });
+    return this.#entering;
   }
 }
 

@@ -46,8 +46,6 @@ export const metricTickets = {
     keepsSampleTimes: z.boolean().optional(),
     /** A random id. The query may lack what was acknowledged after the first query with this id began. */
     view: z.string().max(64).optional(),
-    /** How long a rule's query has waited to be sent. It may lack what was acknowledged meanwhile. */
-    waitedMs: z.number().min(0).optional(),
   }),
   /** Answer: `metricSeriesRows`, sorted by labels. */
   metric_series: fields(listing),
