@@ -8,7 +8,7 @@ import {
   type ServiceInfo,
   serviceInfo,
 } from '@signaldb/protocol';
-import { createBackoff, orAfter, pause, untilTickMs } from '@signaldb/runtime/async';
+import { backoffMs, createBackoff, orAfter, pause, untilTickMs } from '@signaldb/runtime/async';
 import { ClusterClock } from './cluster-clock.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { rendezvous } from './rendezvous.ts';
@@ -17,7 +17,7 @@ import { schemaRefusal } from './signal-events.ts';
 /** How long leaving may take if the control plane doesn't answer. */
 const leaveTimeoutMs = 1000;
 /** The time between an acceptor's heartbeats while a backup reads from them which rows are committed. */
-const awaitedIntervalMs = 100;
+const awaitedInterval = { firstMs: 10, maxMs: 100 };
 
 /** The part of a logger that membership uses. A pino logger fits. */
 export interface MembershipLogger {
@@ -68,6 +68,7 @@ export function createMembership({ controlPlane, logger, heartbeatIntervalMs }: 
   let state = emptyClusterState;
   /** Ends the usual pause between two heartbeats early. */
   let longPause: AbortController | undefined;
+  let awaitedBeats = 0;
 
   function markReached(): void {
     if (outage) logger?.info({}, 'connected to the control plane again');
@@ -124,7 +125,9 @@ export function createMembership({ controlPlane, logger, heartbeatIntervalMs }: 
 
   function untilNextBeat(): Promise<void> {
     const usualMs = heartbeatIntervalMs ?? untilTickMs((registration?.leaseMs ?? 9000) / 3);
-    if (isAwaited() || stop.signal.aborted) return pause(Math.min(usualMs, awaitedIntervalMs), stop.signal);
+    if (isAwaited() || stop.signal.aborted)
+      return pause(Math.min(usualMs, backoffMs(awaitedBeats++, awaitedInterval)), stop.signal);
+    awaitedBeats = 0;
     longPause = new AbortController();
     return pause(usualMs, longPause.signal);
   }

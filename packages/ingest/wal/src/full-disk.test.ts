@@ -45,6 +45,17 @@ describe('a full disk on which nothing can be changed', () => {
     await expectWhole(['1:kept', '8:8']);
   });
 
+  it('counts a refused record as settled, but not as durable', async () => {
+    const log = await logs.open({ ...settings, io });
+    await log.append(payload('kept')).durable;
+    fill();
+    const { durable } = log.append(payload('refused'));
+    expect([log.durableLsn, log.settledLsn]).toEqual([1, 1]);
+    await expect(durable).rejects.toMatchObject(noSpace);
+    expect([log.durableLsn, log.settledLsn]).toEqual([1, 2]);
+    io.heal();
+  });
+
   it('rejects the record for which a new segment would be needed, and takes the next one', async () => {
     const log = await logs.open({ ...settings, io });
     await log.append(payload('x'.repeat(800))).durable;

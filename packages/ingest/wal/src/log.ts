@@ -67,6 +67,8 @@ export interface Log {
   readonly nextLsn: number;
   /** All records up to this LSN are on disk. */
   readonly durableLsn: number;
+  /** No record up to this LSN is waiting for the disk: each is on it, or was refused. */
+  readonly settledLsn: number;
   /** The highest LSN that was given to `trim`. After a restart, the trims of the last second may be forgotten. */
   readonly trimmedLsn: number;
   /** The size of all segments. */

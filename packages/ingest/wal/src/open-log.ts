@@ -284,6 +284,9 @@ export async function openLog(options: LogOptions): Promise<Log> {
       get durableLsn() {
         return durableLsn;
       },
+      get settledLsn() {
+        return (waiters.keys().next().value ?? nextLsn) - 1;
+      },
       get trimmedLsn() {
         return trimmer.trimmedLsn;
       },

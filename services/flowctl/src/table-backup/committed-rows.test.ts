@@ -29,12 +29,16 @@ it('rows of an acceptor that is gone count as committed when its log is drained'
   expect(await areCommitted()).toBe(true);
 });
 
-it('waits for records that an acceptor had only in memory', async () => {
+const inMemory = { last_lsn: 7, settled_lsn: 5, durable_lsn: 5, committed_lsn: 5 };
+const onDisk = { ...inMemory, settled_lsn: 7, durable_lsn: 7 };
+
+it.each([
+  ['are committed', [onDisk, { last_lsn: 9, settled_lsn: 9, durable_lsn: 9, committed_lsn: 7 }]],
+  ['are refused by a full disk', [{ ...inMemory, last_lsn: 9, settled_lsn: 7 }]],
+])('waits until records that an acceptor had only in memory %s', async (_, later) => {
   const plane = flowctl.controlPlane;
   const { epoch } = await plane.register(exampleService('a', { role: 'acceptor', type: 'source' }));
-  const inMemory = { last_lsn: 7, durable_lsn: 5, committed_lsn: 5 };
-  const onDisk = { ...inMemory, durable_lsn: 7 };
-  const reports = [inMemory, inMemory, inMemory, onDisk, { last_lsn: 9, durable_lsn: 9, committed_lsn: 7 }];
+  const reports = [inMemory, inMemory, inMemory, ...later];
   async function listServices() {
     await plane.heartbeat({ serviceId: 'a', epoch, metrics: reports.shift()! });
     return plane.listServices();

@@ -4,11 +4,9 @@ import type { ControlPlane } from '@signaldb/cluster';
 import { backupRole, emptyClusterState, isRecovered, type LogEntry, serviceInfo } from '@signaldb/protocol';
 
 /** The pause between two looks at the heartbeats grows with the wait. */
-const pauseMs = (waitedMs: number): number => Math.min(500, 50 + waitedMs / 20);
+const pauseMs = (waitedMs: number): number => Math.min(500, 5 + waitedMs / 10);
 /** The first heartbeat that arrives may have been sent before. */
 const beatsAwaited = 2;
-/** How long a record may take to reach the disk. After a failed write, its LSN stays unused. */
-const diskMsMax = 10_000;
 
 export interface WaitOptions {
   readonly plane: ControlPlane;
@@ -21,7 +19,7 @@ interface Acceptor {
   beats: number;
   /** The last record that it had accepted, perhaps only in memory. */
   lastLsn?: number | undefined;
-  /** The LSN that has to be committed. It is set when `lastLsn` is on disk, or the wait for that has ended. */
+  /** The LSN that has to be committed. It is set when `lastLsn` is on disk, or was refused because the disk was full. */
   lsn?: number | undefined;
 }
 
@@ -70,7 +68,7 @@ async function waitForCommits(
       acceptor.beatMs = beatMs;
       if (acceptor.beats < beatsAwaited) continue;
       acceptor.lastLsn ??= metrics.last_lsn;
-      const isWriting = metrics.durable_lsn! < acceptor.lastLsn! && performance.now() - startedMs < diskMsMax;
+      const isWriting = metrics.settled_lsn! < acceptor.lastLsn!;
       if (!isWriting) acceptor.lsn ??= metrics.durable_lsn;
       if (metrics.committed_lsn! >= acceptor.lsn!) waiting.delete(serviceId);
     }
