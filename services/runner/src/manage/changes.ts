@@ -6,6 +6,7 @@ import { loadTable } from '@signaldb/iceberg';
 import { type PipelineSpec, readPipeline } from '@signaldb/pipeline';
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
 import { retry } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import { signalViews } from '@signaldb/tables';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
@@ -21,10 +22,16 @@ export const newPipelineId = (): string => randomUUID().replaceAll('-', '').slic
 export const recordOf = async ({ controlPlane }: Pick<RunnerHost, 'controlPlane'>, { tenant, name }: Place) =>
   (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
 
+/** Each request for a status needs the file, and parsing it takes longer than the rest. */
+const specs = new Cache<PipelineSpec>({ bytesMax: 2 << 20 });
+/** About how much memory a parsed file takes for each of its characters. */
+const bytesPerChar = 10;
+
 /** Undefined if the file can't be read, for example because a newer version has stored it. */
 export function specOf({ name, yaml }: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec | undefined {
   try {
-    return readPipeline(yaml, stepTypes, name);
+    const read = () => readPipeline(yaml, stepTypes, name);
+    return specs.memo(`${name}\n${yaml}`, read, () => bytesPerChar * yaml.length);
   } catch {
     return undefined;
   }

@@ -46,7 +46,7 @@ export async function statusOf(
     steps: (spec?.steps ?? []).map((step) => {
       const { id, role, type, inputs } = step;
       const { rowsIn = 0, rowsOut = 0, rowsRejected = 0, meter } = monitors?.get(id) ?? {};
-      const rowsPerSecond = (isCurrent && meter?.figures().arrow_rows_per_second) || 0;
+      const rowsPerSecond = (isCurrent && meter?.rowsPerSecond) || 0;
       const delivery = deliveryOf(step, spec!, stepTypes);
       const { table: named } = step.config as { table?: unknown };
       const table = typeof named === 'string' ? named : undefined;

@@ -140,12 +140,16 @@ export class ArrowMeter {
     this.#observer?.failed();
   }
 
+  get rowsPerSecond(): number {
+    return this.#minute.perSecond('rows');
+  }
+
   /** The current values, for a heartbeat. */
   figures(): ArrowFigures {
     this.#countWaiting();
     return {
       arrow_batches_per_second: this.#minute.perSecond('batches'),
-      arrow_rows_per_second: this.#minute.perSecond('rows'),
+      arrow_rows_per_second: this.rowsPerSecond,
       arrow_bytes_per_second: this.#minute.perSecond('bytes'),
       arrow_compression_ratio: this.#mean('compression'),
       arrow_null_percentage: this.#mean('nulls'),

@@ -1,13 +1,16 @@
 import { Status } from '@signaldb/grpc';
 import { PermanentError, type StepContext, type StepSpec } from '@signaldb/pipeline';
 import type { Delivery, DeliveryAck } from '@signaldb/proto/flowctl/component';
-import { backoffMs, pause } from '@signaldb/runtime/async';
+import { WakeUp } from '@signaldb/runtime';
+import { backoffMs, orAfter, pause } from '@signaldb/runtime/async';
 import { ClientError } from 'nice-grpc';
 import type { Instance, Launched } from '../launch/launched.ts';
 import { connect, hasCode } from './connect.ts';
 import type { Link } from './link.ts';
 
 const tickMs = 50;
+/** The pause before the next look at an instance that isn't healthy. One that has just started may be ready any moment. */
+const retryMs = (waitedMs: number): number => Math.min(2 * tickMs, 10 + waitedMs / 20);
 const probeIntervalMs = 2000;
 const probeTimeoutMs = 5000;
 /** An instance that was healthy, and then isn't for this time, is killed. */
@@ -17,6 +20,7 @@ const deliveryTimeoutMs = 300_000;
 const attemptsMax = 10;
 
 interface Peer {
+  readonly seenMs: number;
   link: Link | undefined;
   isHealthy: boolean;
   isProbing: boolean;
@@ -31,6 +35,7 @@ export class Replicas {
   readonly #launched: Launched;
   readonly #token: string | undefined;
   readonly #peers = new Map<Instance, Peer>();
+  readonly #becameHealthy = new WakeUp();
   readonly #stop = new AbortController();
   readonly #timer = setInterval(() => this.#tick(), tickMs);
   #turn = 0;
@@ -53,12 +58,13 @@ export class Replicas {
   /** Waits for a healthy instance. */
   async healthy(): Promise<Link> {
     const signal = AbortSignal.any([this.#context.signal, this.#stop.signal]);
-    for (const endMs = performance.now() + this.#launched.startMsMax; performance.now() < endMs;) {
+    for (const startMs = performance.now(); performance.now() < startMs + this.#launched.startMsMax;) {
       signal.throwIfAborted();
       const link = this.pick();
       this.#hasStarted ||= link !== undefined;
       if (link) return link;
-      await pause(tickMs, signal);
+      this.#tick();
+      await orAfter(this.#becameHealthy.next, retryMs(performance.now() - startMs) / 2);
     }
     const reason = [this.#launched.problem(), this.#problem].filter(Boolean).join('; ');
     throw new Error(`the component wasn't healthy for ${this.#launched.startMsMax / 1000} s: ${reason}`);
@@ -127,6 +133,7 @@ export class Replicas {
       for (const instance of instances) {
         const killAtMs = performance.now() + this.#launched.startMsMax;
         const peer = this.#peers.get(instance) ?? {
+          seenMs: performance.now(),
           link: undefined,
           isHealthy: false,
           isProbing: false,
@@ -165,7 +172,9 @@ export class Replicas {
       if (performance.now() >= peer.killAtMs && this.#peers.has(instance)) instance.kill?.();
     }
     peer.isProbing = false;
-    peer.nextProbeMs = performance.now() + (peer.isHealthy ? probeIntervalMs : 2 * tickMs);
+    peer.nextProbeMs =
+      performance.now() + (peer.isHealthy ? probeIntervalMs : retryMs(performance.now() - peer.seenMs));
+    if (peer.isHealthy) this.#becameHealthy.wake();
   }
 
   #fail(error: Error): void {

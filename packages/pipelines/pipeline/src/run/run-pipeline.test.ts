@@ -116,6 +116,17 @@ describe('runPipeline', () => {
     expect(rows()).toEqual([numbers(0, 90), numbers(0, 90)]);
   });
 
+  it('ends without a pause after its last round', async () => {
+    const { sink, rows } = tables();
+    let [hasEnded, turns] = [false, 0];
+    const source = (): Source => ({ ...counting(60, () => 60), lagSeconds: () => 0 });
+    const ended = run({ source, sink }).finally(() => (hasEnded = true));
+    for (; !hasEnded; turns++) await nextTurn();
+    await ended;
+    expect(rows()[0]).toEqual(numbers(0, 60));
+    expect(turns).toBeLessThan(20);
+  });
+
   it('lets a slow sink slow the source, with batches of the wanted size', async () => {
     let [written, aheadMax] = [0, 0];
     const sizes = new Set<number>();

@@ -103,6 +103,8 @@ class Rounds<Host> {
   /** In the order of their commits. A rollup has a round only if the steps after it have it, so it never counts one twice for them. */
   readonly #stores: readonly Node[];
   #last: Checkpoint;
+  /** When the pause after a small round ends. */
+  #restUntilMs = 0;
 
   constructor(graph: Graph<Host>, options: RunOptions<Host>) {
     const { saved, pipelineId } = options;
@@ -130,6 +132,13 @@ class Rounds<Host> {
       const polled = await Promise.all(
         this.#sources.map((node) => graph.call(node, () => sourceOf(node).poll(to[keyOf(node)]))),
       );
+      const hasEnded = polled.every((found) => found === 'ended');
+      const restMs = this.#restUntilMs - performance.now();
+      if (restMs > 0 && !hasEnded) {
+        this.#restUntilMs = 0;
+        await pause(restMs, graph.signal);
+        continue;
+      }
       const ready = this.#sources.filter((_, i) => polled[i] === 'ready');
       const hasLetters = Number(to[lettersKey] ?? 0) < replayThrough;
       state.isStarted ||= ready.every((node) => to[keyOf(node)] !== undefined);
@@ -141,7 +150,7 @@ class Rounds<Host> {
       if (hasRound || slice) continue;
       // From now on, the round isn't read again, even if a table of its sinks is dropped.
       if (this.#last.sinks.length > 0) await this.#save({ ...this.#last, sinks: [] });
-      if (polled.every((found) => found === 'ended')) return;
+      if (hasEnded) return;
       await orAborted(orAfter(next, pollMs), graph.signal);
     }
   }
@@ -253,7 +262,7 @@ class Rounds<Host> {
     const isBehind = rows >= state.rowsMax / 2 || (state.lagSeconds() ?? 0) > 0;
     // A slow round never makes the next one smaller: its time may be that of the commits, which more rounds would multiply.
     if (isBehind && ms < longRoundMs) state.rowsMax = Math.min(roundRows.max, state.rowsMax * 2);
-    if (!isBehind && rows > 0) await pause(Math.max(0, smallRoundMs - ms), graph.signal);
+    if (!isBehind && rows > 0) this.#restUntilMs = startedAt + smallRoundMs;
   }
 
   #rowsRead(): number {
