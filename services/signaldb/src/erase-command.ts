@@ -79,7 +79,8 @@ export const erase = defineCommand({
         await checkClusterStore(store, catalog);
         return eraseFromTable({
           now: await clusterTime(plane),
-          config: config.writer,
+          // The command would only wait for a thread, and for its start.
+          config: { ...config.writer, encoderThreads: 0 },
           catalog,
           store,
           logger: createLogger({ level: 'error' }),

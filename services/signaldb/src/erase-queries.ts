@@ -34,6 +34,7 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
   const from = `FROM "${table.replaceAll('"', '""')}"`;
   const time = survey?.timeColumn.name ?? '0::BIGINT';
   let periods = periodsOf(survey);
+  let scans = 0;
 
   async function select(sql: string): Promise<bigint[][]> {
     const rows: bigint[][] = [];
@@ -54,19 +55,27 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
   }
 
   return {
-    /** Counts all kinds of rows in one scan. The next call scans only the newest period, and those that had rows. */
+    /**
+     * Counts all kinds of rows in one scan. The next call scans only the newest period and those that had rows, and
+     * leaves out the similar rows.
+     */
     async count(onPeriod?: (done: number, periods: number) => void): Promise<Counted> {
-      const { erased, undecided, similar, required = [] } = await condition();
+      const { erased, undecided, similar: allSimilar, required = [] } = await condition();
+      const similar = scans++ === 0 ? allSimilar : [];
       const kinds = [erased, ...[...undecided, ...similar].map((kind) => kind.where)];
-      const counts = kinds.map((kind, i) => `count(*) FILTER (${kind}\n) AS "signaldb ${i}"`).join(', ');
+      // The tests are long, so each is written once. A single one stays in WHERE, where it can skip files.
+      const [flags, filter] = kinds.length === 1 ? [['true'], kinds] : [kinds, []];
+      const columns = flags.map((flag, i) => `(${flag}\n) AS "signaldb ${i}"`).join(', ');
+      const counts = flags.map((_, i) => `count(*) FILTER ("signaldb ${i}") AS "count ${i}"`).join(', ');
       const totals = kinds.map(() => 0);
       const found: EraseScope['found'][number][] = [];
       const open = new Set(periods.slice(0, 1));
       for (const [done, period] of periods.entries()) {
         onPeriod?.(done, periods.length);
-        const tests = joined([...period, ...required, joined(kinds, 'OR')], 'AND');
+        const tests = joined(['true', ...period, ...required, ...filter], 'AND');
         const hours = await select(
-          `SELECT min(${time}), max(${time}), ${counts} ${from} WHERE ${tests} GROUP BY ${time} // ${hourNs}`,
+          `SELECT min("signaldb time") FILTER ("signaldb 0"), max("signaldb time") FILTER ("signaldb 0"), ${counts}
+          FROM (SELECT ${time} AS "signaldb time", ${columns} ${from} WHERE ${tests}) GROUP BY "signaldb time" // ${hourNs}`,
         );
         for (const [min, max, ...rows] of hours) {
           for (const [i, count] of rows.entries()) totals[i]! += Number(count);

@@ -164,7 +164,11 @@ export async function openHotFiles({ dir, graceMs, budget, logger }: HotFilesOpt
     sweep: () => removeDue(performance.now()),
     async purge(ageMs) {
       const dueMs = performance.now() - ageMs + graceMs;
-      await sleep(committedListedMs); // Until then, queries may be told about the files.
+      // Until then, queries may be told about the files.
+      const listedUntilMs = retired
+        .values()
+        .reduce((last, kept) => (kept.untilMs <= dueMs ? Math.max(last, kept.listedUntilMs) : last), 0);
+      if (listedUntilMs > performance.now()) await sleep(listedUntilMs - performance.now());
       await removeDue(dueMs);
     },
     get count() {
