@@ -1,5 +1,5 @@
 // Where commands find a running SignalDB, and how they call it over HTTP. Errors name the flag to correct.
-import { ClusterKey, clusterFetch, type OwnCertificate } from '@signaldb/cluster';
+import { ClusterKey, clusterFetch, type HttpRequest, type HttpResponse, type OwnCertificate } from '@signaldb/cluster';
 import { type Credentials, diagnose, notAuthenticated, serverUrl } from '@signaldb/operations';
 import { tenantHeader } from '@signaldb/protocol';
 import { z } from '@signaldb/runtime';
@@ -46,12 +46,17 @@ export async function unreachable({ url, tls }: Endpoint, setting: string, reaso
 }
 
 /** Sends an HTTP request. `setting` is the one that has the URL. @throws UnreachableError, or Error for the status 401 */
-export async function send(endpoint: Endpoint, setting: string, path: string, init: RequestInit): Promise<Response> {
+export async function send(
+  endpoint: Endpoint,
+  setting: string,
+  path: string,
+  init: HttpRequest,
+): Promise<HttpResponse> {
   const { url, tenant, credentials, tls } = endpoint;
   const headers = { ...init.headers, ...(tenant && { [tenantHeader]: tenant }) };
   const fetch = clusterFetch(credentials?.key ?? new ClusterKey(), tls);
   const response = await fetch(url + path, { ...init, headers }).catch(async (error: Error) => {
-    // The error of `fetch` only says that it has failed. Its cause has no message if several addresses were tried.
+    // A timeout is the cause of an AbortError. The message is empty if several addresses were tried.
     const { message, code } = (error.cause ?? error) as NodeJS.ErrnoException;
     throw await unreachable(endpoint, setting, message || code || error.message);
   });

@@ -1,82 +1,81 @@
+// HTTP requests with the cluster's credentials. The global `fetch` can't present a certificate, and loading it takes as
+// long as the start of Node.js.
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
-import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import { addAbortSignal, PassThrough, pipeline } from 'node:stream';
+import { arrayBuffer, text } from 'node:stream/consumers';
+import { createGunzip } from 'node:zlib';
 import { retry } from '@signaldb/runtime/async';
 import type { ClusterKey } from './cluster-key.ts';
 import { dialTimeoutCode, limitDial } from './dial.ts';
 import type { OwnCertificate } from './own-certificate.ts';
 
-/**
- * A `fetch` that sends the cluster's credentials, for requests to flowctl's Iceberg catalog. Over `https:` it also
- * presents the service's own certificate, which the global `fetch` can't do. There it supports only a method,
- * headers, and a string or bytes as the body.
- */
-export function clusterFetch(clusterKey: ClusterKey, certificate?: Partial<OwnCertificate>): typeof fetch {
-  return async (input, init = {}) => {
-    const headers = signed(init, clusterKey);
-    const isTls = typeof input === 'string' && input.startsWith('https:');
-    if (!certificate || !isTls) return fetch(input, { ...init, headers });
-    const response = await send(input, { ...init, headers }, certificate);
-    return responseOf(response, () => Readable.toWeb(response) as ReadableStream);
-  };
+export interface HttpRequest {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array<ArrayBuffer>;
+  readonly signal?: AbortSignal;
+}
+
+/** The supported part of `Response`. */
+export interface HttpResponse extends Pick<Response, 'ok' | 'status' | 'text' | 'arrayBuffer'> {
+  readonly headers: Pick<Headers, 'get'>;
+  readonly body: AsyncIterable<Uint8Array> | null;
+}
+
+/** The supported part of `fetch`. It follows no redirects. */
+export type Fetch = (url: string, request?: HttpRequest) => Promise<HttpResponse>;
+
+/** A `fetch` for commands. It sends the cluster's credentials, and over `https:` the certificate. */
+export function clusterFetch(clusterKey: ClusterKey, certificate: Partial<OwnCertificate> = {}): Fetch {
+  return (url, request = {}) =>
+    send(url, { ...request, headers: { 'accept-encoding': 'gzip', ...request.headers } }, clusterKey, certificate);
 }
 
 const dialsMax = 3;
 
 /**
- * The same for the services' own requests to the catalog, always with the limited support. If an address drops packets,
- * it connects again: a Service of Kubernetes may lead to a stopped pod for a moment.
+ * The same for the services' own requests to the catalog. If an address drops packets, it connects again: a Service of
+ * Kubernetes may lead to a stopped pod for a moment.
  */
-export function catalogFetch(clusterKey: ClusterKey, certificate: Partial<OwnCertificate> = {}): typeof fetch {
+export function catalogFetch(clusterKey: ClusterKey, certificate: Partial<OwnCertificate> = {}): Fetch {
   const when = (error: unknown) => (error as NodeJS.ErrnoException).code === dialTimeoutCode;
-  return (input, init = {}) => {
-    const dial = async (): Promise<Response> => {
-      const response = await send(
-        String(input),
-        { ...init, headers: signed(init, clusterKey) },
-        certificate,
-        limitDial,
-      );
-      const content = await buffer(response);
-      return responseOf(response, () => new Uint8Array(content));
-    };
-    return retry(dial, { when, attemptsMax: dialsMax });
-  };
+  return (url, request = {}) =>
+    retry(() => send(url, request, clusterKey, certificate, limitDial), { when, attemptsMax: dialsMax });
 }
 
-function signed(init: RequestInit, clusterKey: ClusterKey): Headers {
-  const authorization = clusterKey.authorization();
-  const headers = new Headers(init.headers);
-  if (authorization) headers.set('authorization', authorization);
-  return headers;
-}
-
-function send(
+async function send(
   url: string,
-  { method = 'GET', headers, body, signal }: RequestInit & { readonly headers: Headers },
+  { method = 'GET', headers, body, signal }: HttpRequest,
+  clusterKey: ClusterKey,
   certificate: Partial<OwnCertificate>,
   onSocket?: typeof limitDial,
-): Promise<IncomingMessage> {
-  const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  const sent = (url.startsWith('https:') ? https : http).request(url, {
+): Promise<HttpResponse> {
+  const { promise, resolve, reject } = Promise.withResolvers<HttpResponse>();
+  const authorization = clusterKey.authorization();
+  const sent = (/^https:/i.test(url) ? https : http).request(url, {
     method,
-    headers: Object.fromEntries(headers),
+    headers: { ...headers, ...(authorization && { authorization }) },
     ...certificate,
     ...(signal && { signal }),
   });
   sent.on('socket', (socket) => onSocket?.(socket, sent.host));
-  sent.on('response', resolve).on('error', reject);
-  sent.end(typeof body === 'string' || body instanceof Uint8Array ? body : undefined);
+  sent.on('response', (response) => resolve(responseOf(response, signal))).on('error', reject);
+  sent.end(body);
   return promise;
 }
 
-function responseOf(response: IncomingMessage, bodyOf: () => ReadableStream | Uint8Array<ArrayBuffer>): Response {
-  const status = response.statusCode!;
-  const received = new Headers();
-  for (const [name, value] of Object.entries(response.headers))
-    if (value !== undefined) received.set(name, [value].flat().join(', '));
-  const isEmpty = [204, 304].includes(status);
-  if (isEmpty) response.resume();
-  return new Response(isEmpty ? null : bodyOf(), { status, headers: received });
+function responseOf(response: IncomingMessage, signal: AbortSignal | undefined): HttpResponse {
+  const { statusCode: status = 0, headers } = response;
+  // A short body that nobody reads waits in this stream, so that it doesn't hold the connection. Readers get the errors.
+  const body = headers['content-encoding'] === 'gzip' ? createGunzip() : new PassThrough();
+  pipeline(response, signal ? addAbortSignal(signal, body) : body, () => {});
+  return {
+    ok: status >= 200 && status < 300,
+    status,
+    headers: { get: (name) => headers[name.toLowerCase()]?.toString() ?? null },
+    body,
+    text: () => text(body),
+    arrayBuffer: () => arrayBuffer(body),
+  };
 }

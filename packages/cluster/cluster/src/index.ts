@@ -3,7 +3,7 @@ export type { ArrowFigures } from './arrow/arrow-figures.ts';
 export { ArrowMeter, type ArrowMeterOptions } from './arrow/arrow-meter.ts';
 export { createArrowMeter, type ExportedArrowMeter } from './arrow/arrow-metrics.ts';
 export { deletionTime } from './cluster-clock.ts';
-export { catalogFetch, clusterFetch } from './cluster-fetch.ts';
+export { catalogFetch, clusterFetch, type Fetch, type HttpRequest, type HttpResponse } from './cluster-fetch.ts';
 export { ClusterKey, clockOffsetMsMax } from './cluster-key.ts';
 export { connectControlPlane } from './connect.ts';
 export { connectionFailure } from './connection-failure.ts';

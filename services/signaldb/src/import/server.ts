@@ -1,4 +1,5 @@
 // HTTP requests to the source or to SignalDB, with retries and pauses.
+import type { Fetch } from '@signaldb/cluster';
 import { createBackoff, pause } from '@signaldb/runtime/async';
 
 export interface ServerOptions {
@@ -6,7 +7,7 @@ export interface ServerOptions {
   readonly name: string;
   /** The base URL, without credentials. */
   readonly url: string;
-  readonly fetch: typeof fetch;
+  readonly fetch: Fetch;
   readonly headers: Readonly<Record<string, string>>;
   /** What to do about a status, or about a server that can't be reached (status 0). */
   readonly advice: (status: number) => string;
@@ -129,7 +130,6 @@ export class Server {
       const response = await fetch(`${url}${path}${query.size > 0 ? `?${query}` : ''}`, {
         ...(body !== undefined && { method: 'POST', body }),
         headers: { 'user-agent': 'signaldb-import', ...this.#options.headers, ...headers },
-        redirect: 'manual',
         signal: AbortSignal.timeout(timeoutMs),
       });
       this.#hasResponded = true;

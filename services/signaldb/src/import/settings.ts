@@ -132,7 +132,7 @@ export function openTarget(config: ApiConfig, warn: Warn): Server {
   return new Server({ name: 'SignalDB', url, fetch, headers, advice, warn });
 }
 
-/** The error of `fetch` would show the value, which may be a secret. */
+/** Otherwise, the request would fail as if the server couldn't be reached. */
 function checkHeaders(headers: Readonly<Record<string, string>>): void {
   if (Object.values(headers).some((value) => !/^[\x20-\x7e]*$/.test(value)))
     throw new Error('A token or a tenant has a line break or a character that is not ASCII.');

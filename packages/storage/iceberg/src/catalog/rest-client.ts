@@ -7,11 +7,24 @@ import type { Catalog, LoadTableResult, LoadViewResult } from './catalog.ts';
 import { jointLoads, type TableVersions } from './joint-loads.ts';
 import { errorOfAnswer, parseBody, parseLoadTableResult } from './rest-json.ts';
 
+interface Sent {
+  readonly method: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body?: string;
+  readonly signal?: AbortSignal;
+}
+
+/** What the client needs of `fetch`. */
+type Send = (
+  url: string,
+  request: Sent,
+) => Promise<Pick<Response, 'status' | 'text'> & { readonly headers: Pick<Headers, 'get'> }>;
+
 export interface RestCatalogClientOptions {
   /** The address before `/v1`: `http://flowctl:8181`. Several addresses of one catalog, separated by commas, are tried in turn. */
   readonly uri: string;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly fetch?: typeof fetch;
+  readonly fetch?: Send;
   /** The time limit of one call. Default 20 s. */
   readonly timeoutMs?: number;
   /** The number of tables whose last metadata are kept, so that only changed tables are sent again. Default: as many as 32 MiB of responses hold. */
@@ -129,7 +142,7 @@ function caller(options: RestCatalogClientOptions): ClientCall {
   let current = 0;
 
   /** Only reads are sent to the next address at once. Anything else may have taken effect although its answer was lost. */
-  async function answerOfAny(path: string, init: RequestInit): Promise<ClientAnswer> {
+  async function answerOfAny(path: string, init: Sent): Promise<ClientAnswer> {
     const isRead = init.method === 'GET' || init.method === 'HEAD';
     // A node that has vanished uses up its time. The others need some too.
     const attemptMs = Math.ceil(isRead ? timeoutMs / roots.length : timeoutMs);
@@ -166,7 +179,7 @@ function caller(options: RestCatalogClientOptions): ClientCall {
   };
 }
 
-async function answer(send: typeof fetch, url: string, init: RequestInit): Promise<ClientAnswer> {
+async function answer(send: Send, url: string, init: Sent): Promise<ClientAnswer> {
   try {
     const response = await send(url, init);
     return { status: response.status, text: await response.text(), etag: response.headers.get('etag') };
