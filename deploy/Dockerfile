@@ -7,7 +7,7 @@ COPY package.json pnpm-lock.yaml pnpm-workspace.yaml .npmrc tsconfig.json tsconf
 COPY proto proto
 COPY packages packages
 COPY services services
-COPY scripts/build.ts scripts/direct-imports.ts scripts/
+COPY scripts/build.ts scripts/direct-imports.ts scripts/lean-imports.ts scripts/
 # What the installations depend on. Other changes of the sources leave their layers as they are.
 RUN mkdir /manifests && cp --parents --preserve=timestamps .npmrc pnpm-*.yaml $(find . -name package.json) /manifests
 

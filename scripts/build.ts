@@ -3,11 +3,12 @@
 // than the sources, and starts in a third of the time. `NODE_OPTIONS=--enable-source-maps` shows sources in stack traces.
 // A service with the router also gets the console's files, and one with the querier the code of query threads.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { buildConsole } from '../packages/console/src/web-build/build.ts';
 import { bundleName, bundleWorker } from '../services/querier/src/threads/bundle-worker.ts';
 import { directImports } from './direct-imports.ts';
+import { englishZod, lazyHttp, loadedOnUse } from './lean-imports.ts';
 
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
@@ -43,20 +44,27 @@ const options: BuildOptions = {
   logOverride: { 'duplicate-case': 'silent' },
 };
 
-/** An `import` of this module calls all its getters, one of which loads undici. That takes longer than Node's own start. */
-const lazyHttp: Plugin = {
-  name: 'lazy node:http',
-  setup(b) {
-    b.onResolve({ filter: /^node:http$/ }, ({ path }) => ({ path, namespace: 'builtin' }));
-    b.onLoad({ filter: /./, namespace: 'builtin' }, () => ({
-      contents: "module.exports = process.getBuiltinModule('node:http');",
-    }));
-  },
+/** esbuild can leave out the files whose exports aren't used, because none of them does anything when it is loaded. */
+const withoutUnusedFiles: Plugin = {
+  name: 'leave out unused files',
+  setup: (b) =>
+    b.onResolve({ filter: /^[./].*\.ts$/ }, ({ kind, resolveDir, path }) =>
+      kind === 'entry-point' ? undefined : { path: resolve(resolveDir, path), sideEffects: false },
+    ),
+};
+
+/** A command's program is a bundle of its own. Chunks that it shared with the server would be many, and have more code. */
+const programs = join(root, 'services', 'signaldb', 'src', 'programs');
+const programName = (path: string): string => `${basename(path, '.ts')}-command`;
+const separatePrograms: Plugin = {
+  name: 'separate programs',
+  setup: (b) =>
+    b.onResolve({ filter: /^\.\/programs\// }, ({ path }) => ({ path: `./${programName(path)}.js`, external: true })),
 };
 
 await build({
   ...options,
-  plugins: [directImports, lazyHttp],
+  plugins: [directImports, separatePrograms, lazyHttp, englishZod],
   entryPoints: {
     ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
     'sql-process': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'sql-process.ts'),
@@ -65,15 +73,17 @@ await build({
   },
 });
 
-/** A thread would otherwise load all that the `index.ts` of its packages export. */
-const withoutUnusedFiles: Plugin = {
-  name: 'leave out unused files',
-  setup: (b) =>
-    b.onResolve({ filter: /^\..*\.ts$/ }, ({ resolveDir, path }) => ({
-      path: join(resolveDir, path),
-      sideEffects: false,
-    })),
-};
+if (isForTests || service === 'signaldb')
+  await Promise.all(
+    readdirSync(programs).map((name) =>
+      build({
+        ...options,
+        entryPoints: { [programName(name)]: join(programs, name) },
+        plugins: [loadedOnUse, directImports, withoutUnusedFiles, englishZod],
+      }),
+    ),
+  );
+
 const writerThreads = [
   join(root, 'packages', 'storage', 'side-files', 'src', 'encode-worker.ts'),
   join(root, 'services', 'writer', 'src', 'side-files', 'job-worker.ts'),

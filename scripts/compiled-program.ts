@@ -70,7 +70,9 @@ function compile(folder: string): void {
 }
 
 const sources = ['packages', 'services', 'proto'].flatMap((name) => [...sourcesIn(join(root, name))]);
-const tools = ['scripts/build.ts', 'scripts/direct-imports.ts', 'pnpm-lock.yaml'].map((path) => join(root, path));
+const tools = ['scripts/build.ts', 'scripts/direct-imports.ts', 'scripts/lean-imports.ts', 'pnpm-lock.yaml'].map(
+  (path) => join(root, path),
+);
 const stamps = [...sources, ...tools].map(changedMs);
 const folder = join(builds, createHash('sha256').update(stamps.join()).digest('hex').slice(0, 16));
 try {

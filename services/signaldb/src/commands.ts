@@ -9,11 +9,11 @@ import { compare } from './compare/compare-command.ts';
 import { signaldbConfig } from './config.ts';
 import { dashboard } from './dashboard-command.ts';
 import { checkDashboards } from './dashboards-check-command.ts';
-import { dataCommands } from './data-commands.ts';
 import { deleteTenant } from './delete-tenant-command.ts';
 import { dropCommands } from './drop-commands.ts';
 import { erase } from './erase-command.ts';
 import { importCommands } from './import/commands.ts';
+import { load } from './load-command.ts';
 import { maintain } from './maintain-command.ts';
 import { warehouseOf } from './own-store.ts';
 import { fileCommands } from './pipelines/file-commands.ts';
@@ -28,13 +28,17 @@ import { ruleServerCommands } from './rules/server-commands.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
 import { tableCommands } from './table-commands.ts';
 import { completionOf } from './terminal/completion-command.ts';
+import { logql, promql, traceql } from './terminal/query-commands.ts';
+import { sql } from './terminal/sql-command.ts';
+import { tail } from './terminal/tail-command.ts';
+import { trace } from './terminal/trace-command.ts';
 import { usage } from './usage-command.ts';
 
 const grouped = (group: string, own: readonly Command[]): Command[] => own.map((command) => ({ ...command, group }));
 
 /** The commands of `signaldb`, in the order of its help. */
 export const commands: readonly Command[] = [
-  ...grouped('Query and load data', [...dataCommands, dashboard]),
+  ...grouped('Query and load data', [sql, load, promql, logql, tail, traceql, trace, dashboard]),
   ...grouped('Derive tables with pipelines', [
     ...fileCommands,
     testCommand,

@@ -1,12 +1,21 @@
 import { createWriteStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { clientConfig, clientTls, counted, credentialsOf } from '@signaldb/operations';
-import type { LoadProgress } from '@signaldb/pipeline-steps/load';
+import {
+  FileMemory,
+  type LoadProgress,
+  LoadTarget,
+  listInputs,
+  loadFiles,
+  temporaryFile,
+} from '@signaldb/pipeline-steps/load';
 import { loadOptions } from '@signaldb/pipeline-steps/load-options';
 import { callerDir, defineCommand, defineConfig, MemoryBudget, z } from '@signaldb/runtime';
 import { signaldbConfig } from './config.ts';
 import { flightUrlSetting, routerUrl } from './endpoint.ts';
+import { explainFlightError, openFlight } from './flight-endpoint.ts';
 
 /** `signaldb load <table> <file>...`: reads files on this machine, and streams their rows over Flight. */
 export const load = defineCommand({
@@ -22,11 +31,6 @@ export const load = defineCommand({
   }),
   shows: ['tls.caFile', 'dataDir'],
   async run({ config, parameters: [table = '', ...paths] }) {
-    const { FileMemory, LoadTarget, listInputs, loadFiles, temporaryFile } = await import(
-      '@signaldb/pipeline-steps/load'
-    );
-    const { createFlightSqlClient } = await import('@signaldb/flight-sql');
-    const { explainFlightError, openFlight } = await import('./flight-endpoint.ts');
     const url = routerUrl('grpc', config.flightUrl, config);
     const endpoint = { url, tenant: config.tenant, credentials: credentialsOf(config), ...clientTls(config) };
     const memory = new FileMemory(new MemoryBudget({ services: ['runner'] }));

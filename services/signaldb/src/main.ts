@@ -1,34 +1,30 @@
-import { isLoopback, programVersion, runService } from '@signaldb/runtime';
-import { commandsFor } from './commands-for.ts';
-import { signaldbConfig } from './config.ts';
-import { greeting } from './greeting.ts';
+// The commands that people wait for have programs of their own, which scripts/build.ts bundles one by one. So they load
+// only the code that they need. The server's program has all commands too, for its help and for flags before a command.
 
-await runService({
-  name: 'signaldb',
-  description: 'all of SignalDB in one process',
-  config: signaldbConfig,
-  commands: ([first]) => commandsFor(first),
-  async start({ config, opsPort, shutdown, whenIdle, ...deps }) {
-    const { createSignaldb } = await import('./create-signaldb.ts');
-    const signaldb = shutdown.add('services', await createSignaldb({ ...deps, config }));
-    const { acceptor, router, flowctl, storeUrl } = signaldb;
-    whenIdle(signaldb.preload, signaldb.warmUp);
-    process.stdout.write(
-      greeting({
-        version: programVersion,
-        storeUrl,
-        dataDir: config.dataDir,
-        otlpGrpcPort: acceptor.otlpGrpcPort,
-        otlpHttpPort: acceptor.otlpHttpPort,
-        tempoPort: router.httpPort,
-        flightPort: router.flightPort,
-        catalogPort: flowctl.httpPort,
-        controlPlanePort: flowctl.grpcPort,
-        opsPort,
-        hasTls: config.tls.certFile !== undefined,
-        hasUsers: config.auth.file !== undefined,
-        isOpenToNetwork: !isLoopback(config.acceptor.host) || !isLoopback(config.router.host),
-      }),
-    );
-  },
-});
+function run(args: readonly string[]): Promise<unknown> {
+  switch (args[0]) {
+    case '--version':
+      return args.length === 1 ? import('./programs/query.ts') : import('./server.ts');
+    case 'sql':
+    case 'promql':
+    case 'logql':
+    case 'tail':
+    case 'traceql':
+    case 'trace':
+      return import('./programs/query.ts');
+    case 'load':
+      return import('./programs/load.ts');
+    case 'status':
+      return import('./programs/status.ts');
+    case 'tables':
+      return import('./programs/tables.ts');
+    case 'erase':
+      return import('./programs/erase.ts');
+    case 'import':
+      return import('./programs/import.ts');
+    default:
+      return import('./server.ts');
+  }
+}
+
+await run(process.argv.slice(2));

@@ -1,5 +1,5 @@
 export { browserGuardOf } from './browser-guard.ts';
-export { type Command, defineCommand, programCall } from './commands.ts';
+export { type Command, defineCommand, programCall, runCommand } from './commands.ts';
 export { type AuthConfig, authConfig, commonConfig, controlPlaneConfig, tlsConfig } from './config/common.ts';
 export { connectionAge, keepAliveOf } from './config/connection-age.ts';
 export { advertisedHost, defineConfig, host, path, port, secret, z } from './config/define.ts';

@@ -34,9 +34,16 @@ export interface ConfigLeaf {
   readonly isHost: boolean;
 }
 
+/** By type and key. A command lists several hundred settings several times, in schemas that share their sections. */
+const knownLeaves = new WeakMap<z.core.$ZodType, Map<string, ConfigLeaf>>();
+
 /** All settings of a schema, in the order of their definition. */
 export function configLeaves(schema: ConfigSchema): ConfigLeaf[] {
-  return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [] : [toLeaf(path, type)]));
+  const leafOf = (path: string[], type: z.core.$ZodType) =>
+    knownLeaves
+      .getOrInsertComputed(type, () => new Map())
+      .getOrInsertComputed(path.join('.'), () => toLeaf(path, type));
+  return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [] : [leafOf(path, type)]));
 }
 
 /** A schema's sections, outer before inner. */

@@ -1,0 +1,4 @@
+import { erase } from '../erase-command.ts';
+import { runOneOf } from '../program.ts';
+
+await runOneOf([erase]);

@@ -1,0 +1,4 @@
+import { importCommands } from '../import/commands.ts';
+import { runOneOf } from '../program.ts';
+
+await runOneOf(importCommands);
