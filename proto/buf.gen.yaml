@@ -1,4 +1,4 @@
-# The complete code, as `npm run pack` publishes it. scripts/gen.ts leaves out the JSON methods that SignalDB doesn't call.
+# scripts/gen.ts adds the JSON methods of the definitions that need them.
 version: v2
 clean: true
 inputs:
@@ -20,7 +20,7 @@ plugins:
       - useDate=false
       - oneof=unions-value
       - useExactTypes=false
-      - outputJsonMethods=true
+      - outputJsonMethods=false
       - removeEnumPrefix=false
       - unrecognizedEnum=true
       - annotateFilesWithVersion=false

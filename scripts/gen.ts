@@ -12,10 +12,16 @@ const before = generatedFiles();
 
 /** The definitions whose JSON methods SignalDB calls. */
 const pathsWithJson = ['flowctl/control_plane.proto', 'opentelemetry', 'tempopb'];
-const withoutJson = readFileSync(join(proto, 'buf.gen.yaml'), 'utf8').replace('JsonMethods=true', 'JsonMethods=false');
+const withJson = readFileSync(join(proto, 'buf.gen.yaml'), 'utf8').replace('JsonMethods=false', 'JsonMethods=true');
 for (const args of [
-  ['--template', JSON.stringify(parse(withoutJson))],
-  ['.', '--clean=false', ...pathsWithJson.flatMap((path) => ['--path', path])],
+  [],
+  [
+    '.',
+    '--template',
+    JSON.stringify(parse(withJson)),
+    '--clean=false',
+    ...pathsWithJson.flatMap((path) => ['--path', path]),
+  ],
 ])
   execFileSync(buf, ['generate', ...args], { cwd: proto, stdio: 'inherit' });
 writeFileSync(join(proto, 'gen', 'descriptors.ts'), descriptorsModule());

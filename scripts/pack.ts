@@ -24,21 +24,25 @@ interface Manifest {
   readonly name: string;
   readonly version: string;
   readonly exports: Record<string, string>;
+  /** Fewer exports for the tarball than the services have. */
+  readonly publishConfig?: Pick<Manifest, 'exports'>;
   readonly dependencies?: Record<string, string>;
   readonly devDependencies?: Record<string, string>;
   readonly engines?: Record<string, string>;
 }
 
-/** Where the code of `proto` is generated again, relative to it. From there, its imports find their packages. */
-const protoOutput = join('dist', `pack-${process.pid}`);
-
 const isGenerated = (name: string): boolean => name === '@signaldb/proto';
 const folderOf = (name: string): string =>
   isGenerated(name) ? 'proto' : dirname(globSync(`packages/{,*/}${basename(name)}/package.json`, { cwd: root })[0]!);
-const sourcesOf = (name: string): string => (isGenerated(name) ? join(protoOutput, 'gen') : 'src');
-const manifestOf = (name: string): Manifest =>
-  JSON.parse(readFileSync(join(root, folderOf(name), 'package.json'), 'utf8'));
+const sourcesOf = (name: string): string => (isGenerated(name) ? 'gen' : 'src');
 const isOwn = (name: string): boolean => name.startsWith('@signaldb/');
+
+function manifestOf(name: string): Manifest {
+  const { publishConfig, ...manifest }: Manifest = JSON.parse(
+    readFileSync(join(root, folderOf(name), 'package.json'), 'utf8'),
+  );
+  return { ...manifest, ...publishConfig };
+}
 
 /** The packages of this repository that a package needs, directly or through others. */
 function ownDependencies(name: string): string[] {
@@ -51,13 +55,6 @@ function run(command: string, args: string[], cwd: string): void {
   if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed\n${stdout}`);
 }
 
-/** Users get the JSON methods of all messages, while `proto/gen` has only those that SignalDB calls. */
-function generateCompleteProto(): void {
-  const proto = join(root, 'proto');
-  run(join(root, 'node_modules', '.bin', 'buf'), ['generate', '--output', protoOutput], proto);
-  cpSync(join(proto, 'gen', 'descriptors.ts'), join(proto, protoOutput, 'gen', 'descriptors.ts'));
-}
-
 function compile(names: readonly string[], into: string): void {
   const options = {
     extends: join(root, 'tsconfig.base.json'),
@@ -68,8 +65,9 @@ function compile(names: readonly string[], into: string): void {
       outDir: into,
       typeRoots: [join(root, 'node_modules/@types')],
     },
-    include: names.map((name) => join(root, folderOf(name), sourcesOf(name), '**/*.ts')),
-    exclude: ['**/*.test.ts', '**/testing/**', '**/test-server.ts'].map((pattern) => join(root, 'p*', pattern)),
+    include: names.flatMap((name) =>
+      Object.values(manifestOf(name).exports).map((file) => join(root, folderOf(name), file.replace('*', '**/*'))),
+    ),
   };
   const config = join(into, 'tsconfig.json');
   writeFileSync(config, JSON.stringify(options));
@@ -88,7 +86,12 @@ async function stage(name: string, compiled: string, folder: string): Promise<vo
   // The generated code has no classes and no state, so its copies needn't be shared.
   const script = isGenerated(name) ? '.js' : '.shared.js';
   if (!isGenerated(name))
-    await writeSharedEntries({ name, source, dist: join(folder, 'dist'), stems: Object.values(exports).map(stemOf) });
+    await writeSharedEntries({
+      name,
+      source,
+      dist: join(folder, 'dist'),
+      stems: [...new Set(Object.values(exports).map(stemOf))],
+    });
   const entries = Object.entries(exports).map(([entry, file]) => [
     entry,
     { types: `./dist/${stemOf(file)}.d.ts`, default: `./dist/${stemOf(file)}${script}` },
@@ -118,7 +121,6 @@ function dependenciesOf(name: string): object {
 const work = mkdtempSync(join(tmpdir(), 'pack-'));
 try {
   const names = [...new Set([...libraries, ...libraries.flatMap(ownDependencies)])];
-  generateCompleteProto();
   compile(names, work);
   for (const name of names) await stage(name, work, join(work, 'staged', name));
   mkdirSync(target, { recursive: true });
@@ -134,5 +136,5 @@ try {
   run('npm', ['pack', '--pack-destination', target, '--loglevel', 'error', ...folders], work);
   for (const name of libraries) console.log(`${name} ${manifestOf(name).version}`);
 } finally {
-  for (const dir of [work, join(root, 'proto', protoOutput)]) rmSync(dir, { recursive: true, force: true });
+  rmSync(work, { recursive: true, force: true });
 }

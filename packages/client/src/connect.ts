@@ -1,7 +1,7 @@
 import { basicAuthorization, connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { tenantHeader } from '@signaldb/protocol';
+import { tenantHeader } from '@signaldb/protocol/client';
 import type { ConnectOptions, SignaldbClient } from './client.ts';
 import { createQuery, execute } from './query.ts';
 import { type Rows, rowConverter } from './rows/row-converter.ts';

@@ -1,5 +1,5 @@
 export { GrpcError, Status } from '@signaldb/grpc';
-export type { DurabilityLevel } from '@signaldb/protocol';
+export type { DurabilityLevel } from '@signaldb/protocol/client';
 export type { ConnectOptions, SignaldbClient } from './client.ts';
 export { connect } from './connect.ts';
 export type { Parameter } from './parameters.ts';

@@ -13,7 +13,7 @@ import {
   schemaOfText,
   schemaText,
   type TableChanges,
-} from '@signaldb/protocol';
+} from '@signaldb/protocol/client';
 import { Schema } from 'apache-arrow';
 
 /** The name of an Arrow type. Others are `decimal128(10, 2)`, `fixed_size_binary[16]` and `list<utf8>`, for example. */

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join, posix } from 'node:path';
 import { promisify } from 'node:util';
-import { checkOut, environmentOf, repository } from '../releases/checkout.ts';
-import { subpaths } from '../releases/names.ts';
-import { releases, shortReleases } from '../releases/releases.ts';
+import { environmentOf, repository } from '../releases/checkout.ts';
 import type { SuiteContext } from '../suite.ts';
 import { newProject, type Project, root } from './project.ts';
 
@@ -30,12 +28,15 @@ const error = await createFlightSqlClient(client).query('SELECT 1').catch((throw
 await client.close();
 console.log(error instanceof GrpcError ? 'one class' : error);`;
 
+/** The messages between services aren't packed. */
+const internal = `console.log('hotFiles' in (await import('@signaldb/protocol')));
+export {};`;
+
 /**
- * Packs the libraries. Then compiles and runs a program with each tarball alone, one with all of them, and one for each
- * release, which imports all that the release exported. The short form installs only the client alone, and has
- * only the first and the last release.
+ * Packs the libraries. Then compiles and runs a program with each tarball alone, and one with all of them. The short form
+ * installs only the client alone.
  */
-export async function checkLibraries(dir: string, { cacheDir, isShort, log }: SuiteContext): Promise<void> {
+export async function checkLibraries(dir: string, { isShort, log }: SuiteContext): Promise<void> {
   const folder = join(dir, 'tarballs');
   const all = await newProject(join(dir, 'all'));
   await runSources(repository, 'scripts/pack.ts', folder);
@@ -52,28 +53,24 @@ export async function checkLibraries(dir: string, { cacheDir, isShort, log }: Su
   await all.install(...tarballs.map((file) => join(folder, file)));
   assert.equal(await compileAndRun(all, together), 'one class\n');
   log(`with their types, all together and alone: ${alone.map(([name]) => name).join(', ')}`);
-  for (const { commit } of isShort ? shortReleases : releases)
-    log(`${commit}: ${await checkImports(all, await checkOut(commit, cacheDir))}`);
-  log(`this version: ${await checkImports(all, repository)}`);
+  assert.equal(await compileAndRun(all, internal), 'false\n');
+  log(await importSubpaths(all));
 }
 
 async function runSources(cwd: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { cwd, env: environmentOf(cwd) })).stdout;
 }
 
-/** Prints the names that each of the modules in its arguments exports. */
-const listValues = `const modules = await Promise.all(process.argv.slice(1).map((file) => import(file)));
-console.log(JSON.stringify(modules.map(Object.keys)));`;
-
-/** Imports each value that the sources of a checkout export, by its subpath, from the project's packages. */
-async function checkImports(project: Project, checkout: string): Promise<string> {
-  const all = subpaths(checkout);
-  const files = all.map(({ file }) => join(checkout, file));
-  const values: string[][] = JSON.parse(await runSources(checkout, '--eval', listValues, ...files));
-  const statements = all.map(({ specifier }, i) => {
-    const names = values[i]!.map((name) => `${name} as ${name}_${i}`);
-    return `import { ${names.join(', ')} } from '${specifier}';`;
-  });
+/** Imports each subpath that the project's libraries export by name. */
+async function importSubpaths(project: Project): Promise<string> {
+  const statements: string[] = [];
+  for (const name of Object.keys(libraries)) {
+    const { exports } = JSON.parse(
+      await readFile(join(project.dir, 'node_modules/@signaldb', name, 'package.json'), 'utf8'),
+    );
+    const subpaths = Object.keys(exports).filter((subpath) => !subpath.includes('*'));
+    statements.push(...subpaths.map((subpath) => `import '${posix.join('@signaldb', name, subpath)}';`));
+  }
   await writeFile(join(project.dir, 'imports.js'), statements.join('\n'));
   await project.run(process.execPath, 'imports.js');
   return `${statements.length} subpaths can be imported`;

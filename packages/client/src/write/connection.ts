@@ -1,6 +1,6 @@
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type DurabilityLevel, unreadAcksMax, writeAck } from '@signaldb/protocol';
+import { type DurabilityLevel, unreadAcksMax, writeAck } from '@signaldb/protocol/client';
 import type { PendingBatch } from './pending-batch.ts';
 import { SentBatches } from './sent-batches.ts';
 

@@ -1,6 +1,6 @@
 import type { FlightClient } from '@signaldb/flight';
 import { type GrpcError, Status } from '@signaldb/grpc';
-import type { DurabilityLevel } from '@signaldb/protocol';
+import type { DurabilityLevel } from '@signaldb/protocol/client';
 import { Attempts, type AttemptsOptions } from './attempts.ts';
 import { Connection } from './connection.ts';
 import type { PendingBatch } from './pending-batch.ts';

@@ -1,4 +1,4 @@
-import { type DurabilityLevel, durabilityLevels, writeRequest } from '@signaldb/protocol';
+import { type DurabilityLevel, durabilityLevels, writeRequest } from '@signaldb/protocol/client';
 import type { RecordBatch } from 'apache-arrow';
 
 /** Says that rows have reached a durability level. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import type { DurabilityLevel } from '@signaldb/protocol';
+import type { DurabilityLevel } from '@signaldb/protocol/client';
 import { Int64, type RecordBatch, Table, vectorFromArray } from 'apache-arrow';
 import { PendingBatch } from './pending-batch.ts';
 import { SentBatches } from './sent-batches.ts';

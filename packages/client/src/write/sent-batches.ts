@@ -1,5 +1,5 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type DurabilityLevel, durabilityLevels, type WriteAck } from '@signaldb/protocol';
+import { type DurabilityLevel, durabilityLevels, type WriteAck } from '@signaldb/protocol/client';
 import { type PendingBatch, rankOf } from './pending-batch.ts';
 
 /**

@@ -10,7 +10,7 @@ import {
   recordBatchOf,
 } from '@signaldb/flight';
 import { createGrpcServer, GrpcError, Status } from '@signaldb/grpc';
-import { type DurabilityLevel, durabilityLevels, writeAck, writeRequest } from '@signaldb/protocol';
+import { type DurabilityLevel, durabilityLevels, writeAck, writeRequest } from '@signaldb/protocol/client';
 import { Field, Int64, type RecordBatch, Schema, vectorFromArray } from 'apache-arrow';
 import type { ConvertedRows } from '../rows/row-converter.ts';
 import { TableWriteStream, type WriteStreamOptions } from './write-stream.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { type FlightClient, splitBatch } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { DurabilityLevel } from '@signaldb/protocol';
+import type { DurabilityLevel } from '@signaldb/protocol/client';
 import type { ConvertedRows } from '../rows/row-converter.ts';
 import { Attempts } from './attempts.ts';
 import { Delivery } from './delivery.ts';
