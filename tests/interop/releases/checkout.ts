@@ -7,7 +7,7 @@ import { install } from '../install.ts';
 export const repository = join(import.meta.dirname, '../../..');
 
 /** Unpacks a commit of this repository's history into the cache, and returns its folder. */
-export function unpack(commit: string, cacheDir: string): string {
+function unpack(commit: string, cacheDir: string): string {
   const folder = join(cacheDir, `release-${commit}`);
   const done = join(folder, '.unpacked');
   if (!existsSync(done)) {

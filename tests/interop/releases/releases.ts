@@ -13,9 +13,11 @@ export interface Release {
   readonly hasBackups?: boolean;
   /** Whether it has the formats of indexed-formats.ts and cluster-formats.ts. It then stores no bundles. */
   readonly hasRollUps?: boolean;
+  /** Whether it has the formats of flood-formats.ts. */
+  readonly hasDropRules?: boolean;
 }
 
-/** All earlier releases, oldest first. Their programs and their data have to work with this code. */
+/** All earlier releases, oldest first. Their data has to work with this code. */
 export const releases: readonly Release[] = [
   {
     commit: '9af3391',
@@ -54,6 +56,7 @@ export const releases: readonly Release[] = [
     hasDashboards: true,
     hasBackups: true,
     hasRollUps: true,
+    hasDropRules: true,
   },
 ];
 
