@@ -39,15 +39,15 @@ importers:
       '@modelcontextprotocol/server':
         specifier: 2.6.0
         version: 2.6.0
+      '@node-rs/crc32':
+        specifier: 1.10.8
+        version: 1.10.8
       '@opentelemetry/semantic-conventions':
         specifier: 1.45.0
         version: 1.45.0
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      chardet:
-        specifier: 2.2.4
-        version: 2.2.4
       fastify:
         specifier: 5.12.10
         version: 5.12.10
@@ -57,6 +57,9 @@ importers:
       koffi:
         specifier: 3.5.1
         version: 3.5.1
+      leven:
+        specifier: 4.1.0
+        version: 4.1.0
       minio:
         specifier: 8.0.7
         version: 8.0.7
@@ -87,6 +90,9 @@ importers:
       seek-bzip:
         specifier: 2.0.0
         version: 2.0.0
+      undici:
+        specifier: 8.14.1
+        version: 8.14.1
       ws:
         specifier: 8.23.4
         version: 8.23.4
@@ -476,6 +482,9 @@ importers:
       '@prometheus-io/lezer-promql':
         specifier: 0.315.0
         version: 0.315.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.15)
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../platform/codecs
       '@signaldb/conventions':
         specifier: workspace:*
         version: link:../platform/conventions
@@ -525,7 +534,11 @@ importers:
         specifier: workspace:*
         version: link:../platform/runtime
 
-  packages/dashboards: {}
+  packages/dashboards:
+    dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../platform/codecs
 
   packages/flight:
     dependencies:
@@ -647,7 +660,11 @@ importers:
         specifier: 0.7.0
         version: 0.7.0
 
-  packages/ingest/wal: {}
+  packages/ingest/wal:
+    dependencies:
+      '@node-rs/crc32':
+        specifier: 1.10.8
+        version: 1.10.8
 
   packages/pipelines/pipeline:
     dependencies:
@@ -735,9 +752,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      chardet:
-        specifier: 2.2.4
-        version: 2.2.4
       nice-grpc:
         specifier: 2.2.0
         version: 2.2.0
@@ -791,12 +805,18 @@ importers:
 
   packages/platform/runtime:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../codecs
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../grpc
       koffi:
         specifier: 3.5.1
         version: 3.5.1
+      leven:
+        specifier: 4.1.0
+        version: 4.1.0
       p-limit:
         specifier: 7.3.3
         version: 7.3.3
@@ -885,6 +905,9 @@ importers:
 
   packages/query/logql:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/loki-streams':
         specifier: workspace:*
         version: link:../../ingest/loki-streams
@@ -934,6 +957,9 @@ importers:
 
   packages/query/promql:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -1211,6 +1237,9 @@ importers:
 
   packages/storage/tables:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/iceberg':
         specifier: workspace:*
         version: link:../iceberg
@@ -1491,6 +1520,9 @@ importers:
       '@signaldb/cluster':
         specifier: workspace:*
         version: link:../../packages/cluster/cluster
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../packages/platform/codecs
       '@signaldb/console':
         specifier: workspace:*
         version: link:../../packages/console
@@ -1636,6 +1668,9 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+      undici:
+        specifier: 8.14.1
+        version: 8.14.1
       zod:
         specifier: 4.7.4
         version: 4.7.4
@@ -3057,6 +3092,92 @@ packages:
   '@nodable/entities@3.1.0':
     resolution: {integrity: sha512-LsS/DjHr+uDM647Gru/cA8+J3a3HfhttwCKLyuoyN7yXTFCxKBtSgMQBvrW9yNPa2/zDRUNuGPaH5QUFoa4arQ==}
 
+  '@node-rs/crc32-android-arm-eabi@1.10.8':
+    resolution: {integrity: sha512-Ed2P9uQAOlOSveuPKSlmCctcZ73+9VIBTD84F8MjfKU26q33Y0hYlcl9vlzfc9UQX7LLMGEZhOuU1xxYtx49tg==}
+    engines: {node: '>= 10'}
+    cpu: [arm]
+    os: [android]
+
+  '@node-rs/crc32-android-arm64@1.10.8':
+    resolution: {integrity: sha512-gvEOdU8tkSwK2McdlMeXDoyqtvJFPYShNopJtGaGMNoltN5EzFOsM/7XKF3rk9JLQ9GnZHQrCxur0Cksonow2A==}
+    engines: {node: '>= 10'}
+    cpu: [arm64]
+    os: [android]
+
+  '@node-rs/crc32-darwin-arm64@1.10.8':
+    resolution: {integrity: sha512-ylDspj/s3i+FCdTGoLZtOBsbR2PvAsI5taJDE5Pl7kDgeKX7IywdAYQtkh2orvTs0RqCjcnIBxrCDI/O/r+z1g==}
+    engines: {node: '>= 10'}
+    cpu: [arm64]
+    os: [darwin]
+
+  '@node-rs/crc32-darwin-x64@1.10.8':
+    resolution: {integrity: sha512-DVTORLWomcx7F0CxQxlfBszAcMh8IkNGx/hgYHQ4iDnuf/uVjhs7l1hoVBghPymdFxP129+I/+b1WoQBbTJzaQ==}
+    engines: {node: '>= 10'}
+    cpu: [x64]
+    os: [darwin]
+
+  '@node-rs/crc32-freebsd-x64@1.10.8':
+    resolution: {integrity: sha512-ZzuW7RS9VFy7zD64YUFI2dK6tJrlAFfe1NBuNx/ouKZ6SK+NHW5F8hxZNrZCkv2XB7QyZk9wZ53oJ20PKylQTw==}
+    engines: {node: '>= 10'}
+    cpu: [x64]
+    os: [freebsd]
+
+  '@node-rs/crc32-linux-arm-gnueabihf@1.10.8':
+    resolution: {integrity: sha512-5/2kW7V4KMV3o37ApvcnF4Pk11luzLnd38kQZowVCw5D/xGlCByEQOODfJHX9pv0C+4hp+8Dosul06RODjPEUw==}
+    engines: {node: '>= 10'}
+    cpu: [arm]
+    os: [linux]
+
+  '@node-rs/crc32-linux-arm64-gnu@1.10.8':
+    resolution: {integrity: sha512-Vr1P3+WF+RsUVI8CNLiunl1vuzdpgTR1sf9PxgQFr3o//hh2KdqJeU4zZsFVTn+GbGZtqvRoba0wi8nKMzRLeg==}
+    engines: {node: '>= 10'}
+    cpu: [arm64]
+    os: [linux]
+    libc: [glibc]
+
+  '@node-rs/crc32-linux-arm64-musl@1.10.8':
+    resolution: {integrity: sha512-eS8YXANJLBqdOzf5jCNVEXiDI4wjXVqQybaJextJJINvHhnhhOXPar8402GMagewOxGxYsy4C69G8rBIzqL4cg==}
+    engines: {node: '>= 10'}
+    cpu: [arm64]
+    os: [linux]
+    libc: [musl]
+
+  '@node-rs/crc32-linux-x64-gnu@1.10.8':
+    resolution: {integrity: sha512-DFd0eV47MAykz4PQDcBSlEvY3CtXqPt2gkBpvPngCpOUoIJgEk9tKtPjEgUwLatMkvsy4fEvAg7gckGickOyEw==}
+    engines: {node: '>= 10'}
+    cpu: [x64]
+    os: [linux]
+    libc: [glibc]
+
+  '@node-rs/crc32-linux-x64-musl@1.10.8':
+    resolution: {integrity: sha512-U7fP8FjDQuOb61YoT8EoWDIJ9x40ZrCzM6OcAH1wqYiu9Z94U14S+i8KwTC7YorotGtICdYZ/APn1eI8vNne5w==}
+    engines: {node: '>= 10'}
+    cpu: [x64]
+    os: [linux]
+    libc: [musl]
+
+  '@node-rs/crc32-win32-arm64-msvc@1.10.8':
+    resolution: {integrity: sha512-VJezyT9OWnMPnArDR5ok0ARLemiL83LLNYh4MC++oHoLegqzyBllqNlO8fVp2PmczGkn+rfKkZbtG4w3MQ6BbQ==}
+    engines: {node: '>= 10'}
+    cpu: [arm64]
+    os: [win32]
+
+  '@node-rs/crc32-win32-ia32-msvc@1.10.8':
+    resolution: {integrity: sha512-01HooQK7WiG07/vvp0XzRnqSC5cvXvQ1MsQwlH9wwMWZ9qqHRO1j08cSeSt7DM4eALNisfX83bjqqrHzSKI9Iw==}
+    engines: {node: '>= 10'}
+    cpu: [ia32]
+    os: [win32]
+
+  '@node-rs/crc32-win32-x64-msvc@1.10.8':
+    resolution: {integrity: sha512-4O6G7yme7s98LUGwiqW7q2QqYmWD2IRQvV+q7+S4vjkUWiXUMbP8QEPYP9cF2WEQSdXCkyDEqDW10zeUdniPRA==}
+    engines: {node: '>= 10'}
+    cpu: [x64]
+    os: [win32]
+
+  '@node-rs/crc32@1.10.8':
+    resolution: {integrity: sha512-gOYKFwkojSdWrSmreCcGocRcAXSpRkNZYxv6nscmtddSWBKVGypdMbfLxu5qgmymdaCNApajuwZblYEfs7HswA==}
+    engines: {node: '>= 10'}
+
   '@opentelemetry/api@1.10.0':
     resolution: {integrity: sha512-lMkyes8iHrG+mk6WH7X70MdCLI2RS0FwNBY1PyQ8UemaijE2m5mv5A0Niy3HtbYTFrgkUEQjFMXmSAk2hQDuPQ==}
     engines: {node: '>=8.0.0'}
@@ -3967,9 +4088,6 @@ packages:
     resolution: {integrity: sha512-kWWXztvZ5SBQV+eRgKFeh8q5sLuZY2+8WUIzlxWVTg+oGwY14qylx1KbKzHd8P6ZYkAg0xyIDU9JMHhyJMZ1jw==}
     engines: {node: '>=10'}
 
-  chardet@2.2.4:
-    resolution: {integrity: sha512-PVKeYbvuJo+yzSXwS5nB1cXN8XpcjCg/gvJBai76v6uk9ImE/GFyE3uPYVYPKCLNF9bNgQLQCJYqW0lyWLtrXg==}
-
   ci-info@4.5.0:
     resolution: {integrity: sha512-d1uM8k5UZEyPza1n/MG3ko8nKupKN0KJpFsipgPcgaCCvV+IqIfJ+NzTjetlLM+UcXZx3+cLrNr76+eAO7G1Mw==}
     engines: {node: '>=8'}
@@ -4810,6 +4928,10 @@ packages:
   leven@3.1.0:
     resolution: {integrity: sha512-qsda+H8jTaUaN/x5vzW2rzc+8Rw4TAQ/4KjB46IwK5VH+IlVeeeje/EoZRpiXvIqjFgK84QffqPztGI3VBLG1A==}
     engines: {node: '>=6'}
+
+  leven@4.1.0:
+    resolution: {integrity: sha512-KZ9W9nWDT7rF7Dazg8xyLHGLrmpgq2nVNFUckhqdW3szVP6YhCpp/RAnpmVExA9JvrMynjwSLVrEj3AepHR6ew==}
+    engines: {node: ^12.20.0 || ^14.13.1 || >=16.0.0}
 
   light-my-request@6.8.1:
     resolution: {integrity: sha512-20biUK0HAIPG9BZOK3/4s8uVAkAoi1+qW55lciHZCR0puTWipBgyMPEUjqXDWLjsZeqfO6DGsuwW5eyfsTGtyg==}
@@ -6924,6 +7046,61 @@ snapshots:
 
   '@nodable/entities@3.1.0': {}
 
+  '@node-rs/crc32-android-arm-eabi@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-android-arm64@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-darwin-arm64@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-darwin-x64@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-freebsd-x64@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-linux-arm-gnueabihf@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-linux-arm64-gnu@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-linux-arm64-musl@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-linux-x64-gnu@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-linux-x64-musl@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-win32-arm64-msvc@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-win32-ia32-msvc@1.10.8':
+    optional: true
+
+  '@node-rs/crc32-win32-x64-msvc@1.10.8':
+    optional: true
+
+  '@node-rs/crc32@1.10.8':
+    optionalDependencies:
+      '@node-rs/crc32-android-arm-eabi': 1.10.8
+      '@node-rs/crc32-android-arm64': 1.10.8
+      '@node-rs/crc32-darwin-arm64': 1.10.8
+      '@node-rs/crc32-darwin-x64': 1.10.8
+      '@node-rs/crc32-freebsd-x64': 1.10.8
+      '@node-rs/crc32-linux-arm-gnueabihf': 1.10.8
+      '@node-rs/crc32-linux-arm64-gnu': 1.10.8
+      '@node-rs/crc32-linux-arm64-musl': 1.10.8
+      '@node-rs/crc32-linux-x64-gnu': 1.10.8
+      '@node-rs/crc32-linux-x64-musl': 1.10.8
+      '@node-rs/crc32-win32-arm64-msvc': 1.10.8
+      '@node-rs/crc32-win32-ia32-msvc': 1.10.8
+      '@node-rs/crc32-win32-x64-msvc': 1.10.8
+
   '@opentelemetry/api@1.10.0': {}
 
   '@opentelemetry/api@1.9.1': {}
@@ -7702,8 +7879,6 @@ snapshots:
       supports-color: 7.2.0
 
   char-regex@1.0.2: {}
-
-  chardet@2.2.4: {}
 
   ci-info@4.5.0: {}
 
@@ -8761,6 +8936,8 @@ snapshots:
       '@koromix/koffi-win32-x64': 3.5.1
 
   leven@3.1.0: {}
+
+  leven@4.1.0: {}
 
   light-my-request@6.8.1:
     dependencies:

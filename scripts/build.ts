@@ -32,7 +32,7 @@ const options: BuildOptions = {
   target: 'node26',
   format: 'esm',
   // Native libraries, and large packages that few installations load.
-  external: ['@duckdb/*', 'koffi', 'esbuild', '@aws-sdk/*', '@azure/*', '@kubernetes/*'],
+  external: ['@duckdb/*', 'koffi', '@node-rs/*', 'esbuild', '@aws-sdk/*', '@azure/*', '@kubernetes/*'],
   banner: { js: commonJs },
   minifyWhitespace: true,
   lineLimit: 200,

@@ -1,5 +1,5 @@
 // Grafana's built-in variables for ranges and steps. The query pages import this file without the rest of the package.
-import { durationText } from './durations.ts';
+import { durationText } from '@signaldb/codecs/duration';
 
 export { windowSelectors } from './variables/filters.ts';
 

@@ -1,4 +1,5 @@
-import { durationMs, durationText, roundStepMs } from '../durations.ts';
+import { durationText } from '@signaldb/codecs/duration';
+import { durationMs, roundStepMs } from '../durations.ts';
 import { numberOf, stringOf } from '../json.ts';
 import type { Choice, Variable } from '../model.ts';
 import { autoValue, foundChoices, type Lookup, lookupOf, writtenChoices } from './choices.ts';

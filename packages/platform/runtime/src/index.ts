@@ -1,3 +1,4 @@
+export { default as editDistance } from 'leven';
 export { browserGuardOf } from './browser-guard.ts';
 export { type Command, defineCommand, programCall, runCommand } from './commands.ts';
 export { type AuthConfig, authConfig, commonConfig, controlPlaneConfig, tlsConfig } from './config/common.ts';
@@ -11,8 +12,8 @@ export { parseBoolean, parseList } from './config/source.ts';
 export { stopDelay } from './config/stop-delay.ts';
 export { openDataDir, openDataFolder } from './data-folder.ts';
 export { type DiskPressure, type DiskSpace, diskProblem, diskSpace, freeDiskBytes } from './disk-space.ts';
-export { editDistance } from './edit-distance.ts';
 export { flagsOf } from './help.ts';
+export { guessEncoding } from './input/encoding.ts';
 export { InputError } from './input/input-error.ts';
 export { nearest } from './input/nearest.ts';
 export { decodeText, readIfExists, readTextFile } from './input/text-file.ts';

@@ -1,4 +1,5 @@
 // How long a table's rows are kept, as operators and table properties say it.
+import { parseDurationNs } from '@signaldb/codecs/duration';
 
 /** How much of a table is kept. An absent limit means that there is none. */
 export interface RetentionLimits {
@@ -15,15 +16,6 @@ export const retentionColumnProperty = 'signaldb.retention-column';
 
 /** For error messages. */
 export const limitForms = 'an age such as 12h or 30d, a size such as 500GB, both as 30d+500GB, or forever';
-const milliseconds: Readonly<Record<string, number>> = {
-  ms: 1,
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 604_800_000,
-  y: 31_536_000_000,
-};
 const bytes: Readonly<Record<string, number>> = {
   B: 1,
   MB: 1e6,
@@ -40,8 +32,9 @@ export function parseLimits(text: string): RetentionLimits {
   if (text.trim() === 'forever') return limits;
   for (const part of text.split('+')) {
     const [, amount = '', unit = ''] = /^(\d{1,15}(?:\.\d{1,3})?)([A-Za-z]{1,3})$/.exec(part.trim()) ?? [];
-    const name = milliseconds[unit] !== undefined ? 'ageMsMax' : 'bytesMax';
-    const value = Math.floor(Number(amount) * (milliseconds[unit] ?? bytes[unit] ?? 0));
+    const ageMs = Number((parseDurationNs(amount + unit) ?? 0n) / 1_000_000n);
+    const name = ageMs > 0 ? 'ageMsMax' : 'bytesMax';
+    const value = ageMs || Math.floor(Number(amount) * (bytes[unit] ?? 0));
     if (!(value > 0) || !Number.isSafeInteger(value) || limits[name] !== undefined)
       throw new RangeError(`invalid retention "${text.slice(0, 100)}": expected ${limitForms}`);
     limits[name] = value;

@@ -71,11 +71,3 @@ export function unescapeName(name: string): string {
     return code <= 0x10ffff ? String.fromCodePoint(code) : all;
   });
 }
-
-const unitsMs = Object.entries({ d: 86_400_000, h: 3_600_000, m: 60_000, s: 1000 });
-
-/** Writes a duration in the largest unit that divides it, such as `90s`. */
-export function durationText(ms: number): string {
-  const [unit, unitMs] = unitsMs.find(([, size]) => ms % size === 0) ?? ['ms', 1];
-  return `${Math.round(ms / unitMs)}${unit}`;
-}

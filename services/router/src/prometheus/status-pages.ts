@@ -1,11 +1,11 @@
 // The pages below /api/v1/status that need no query. They leave out what SignalDB has no equivalent of.
+import { durationText } from '@signaldb/codecs/duration';
 import { retentionAction } from '@signaldb/protocol/admin-actions';
 import type { FastifyReply } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { askWriter, type Peers } from '../http/ask-writer.ts';
 import { singleTenant } from '../http/request.ts';
 import { buildInfo } from '../http/responses.ts';
-import { durationText } from './params.ts';
 
 interface StatusOptions {
   readonly config: RouterConfig;

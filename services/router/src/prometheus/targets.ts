@@ -1,8 +1,8 @@
 // https://prometheus.io/docs/prometheus/latest/querying/api/#targets, from the series that scrapers add to each scrape.
 // They have neither the target's URL nor its error.
+import { durationText } from '@signaldb/codecs/duration';
 import type { ResultSeries } from '@signaldb/protocol';
 import { stringify } from 'yaml';
-import { durationText } from './params.ts';
 
 function labelsOf({ labels }: ResultSeries): Record<string, string> {
   const pairs = labels.flatMap((name, i) => (i % 2 === 0 && name !== '__name__' ? [[name, labels[i + 1]!]] : []));

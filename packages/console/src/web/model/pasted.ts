@@ -1,4 +1,5 @@
 // Reads ids, durations, numbers and times in the forms in which people paste them.
+import { parseTypedDurationMs } from '@signaldb/codecs/duration';
 import { instantOf } from './clock.ts';
 
 /** The id of a trace, or its beginning, as in a `traceparent`, a URL, a UUID, X-Ray's header or `trace_id="…"`. */
@@ -12,17 +13,6 @@ export function traceIdIn(pasted: string): { readonly id: string; readonly span?
 }
 
 const number = String.raw`(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?`;
-const unitsMs: readonly (readonly [RegExp, number])[] = [
-  [/^n(s|anos?|anoseconds?)$/, 1e-6],
-  [/^([uµμ]s|micros?|microseconds?)$/, 1e-3],
-  [/^m(s|secs?|illis?|illiseconds?)$/, 1],
-  [/^s(ecs?|econds?)?$/, 1000],
-  [/^m(ins?|inutes?)?$/, 60_000],
-  [/^h(rs?|ours?)?$/, 3_600_000],
-  [/^d(ays?)?$/, 86_400_000],
-  [/^w(eeks?)?$/, 7 * 86_400_000],
-  [/^y(ears?)?$/, 365 * 86_400_000],
-];
 
 /** A comma before three digits groups them, and any other is a decimal point. */
 const withPlainNumbers = (text: string): string =>
@@ -32,14 +22,7 @@ const withPlainNumbers = (text: string): string =>
     .trim();
 
 /** The milliseconds of `2 min` or `1m30s`. NaN for anything else, also for a number without a unit. */
-function durationMs(text: string): number {
-  let total = 0;
-  const rest = text.toLowerCase().replace(new RegExp(`(${number})\\s*([a-zµμ]+)\\s*`, 'g'), (_, value, unit) => {
-    total += value * (unitsMs.find(([name]) => name.test(unit))?.[1] ?? Number.NaN);
-    return '';
-  });
-  return text !== '' && rest === '' ? total : Number.NaN;
-}
+const durationMs = (text: string): number => parseTypedDurationMs(text.toLowerCase()) ?? Number.NaN;
 
 function splitOperator(pasted: string): [operator: string | undefined, rest: string] {
   const text = pasted.replace('≥', '>=').replace('≤', '<=');

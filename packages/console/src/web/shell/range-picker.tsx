@@ -1,3 +1,4 @@
+import { parseTypedDurationMs } from '@signaldb/codecs/duration';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { change, refresh, select, view } from '../client/view.ts';
 import { clock } from '../model/clock.ts';
@@ -13,8 +14,7 @@ const defaultPauses = ['5s', '10s', '30s', '1m', '5m', '15m', '1h'];
 
 /** The seconds of a pause, which Grafana's links write as `30s` or `1m`. 0 if there is no refresh. */
 function secondsOfPause(pause: string): number {
-  const [, count = 0, unit = 's'] = /^(\d{1,5})([smhd])?$/.exec(pause) ?? [];
-  const seconds = Number(count) * { s: 1, m: 60, h: 3600, d: 86_400 }[unit as 's'];
+  const seconds = Math.round((parseTypedDurationMs(/^\d+$/.test(pause) ? `${pause}s` : pause) ?? 0) / 1000);
   return seconds && Math.min(Math.max(seconds, 5), 86_400);
 }
 

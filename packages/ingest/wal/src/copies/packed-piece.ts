@@ -1,7 +1,7 @@
 import { promisify } from 'node:util';
 import { constants, zstdCompress, zstdDecompress } from 'node:zlib';
+import { crc32c } from '@node-rs/crc32';
 import { WalError } from '../errors.ts';
-import { crc32c } from '../format/crc32c.ts';
 import type { LogPiece, LogPosition } from './piece.ts';
 
 /** A piece of a log's files, compressed with zstd. Copies are sent and kept in this form. */

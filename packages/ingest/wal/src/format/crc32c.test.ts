@@ -1,5 +1,6 @@
+// The library has to compute the checksums that stored segments have.
 import { describe, expect, it } from '@jest/globals';
-import { crc32c } from './crc32c.ts';
+import { crc32c } from '@node-rs/crc32';
 
 describe('crc32c', () => {
   it.each([

@@ -1,5 +1,5 @@
+import { crc32c } from '@node-rs/crc32';
 import { WalError } from '../errors.ts';
-import { crc32c } from './crc32c.ts';
 
 /** A record with bytes, a kind and a tenant. Only the caller knows their meaning. See packages/ingest/wal/docs/wal-format.md. */
 export interface LogRecord {

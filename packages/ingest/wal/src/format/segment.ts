@@ -1,5 +1,5 @@
+import { crc32c } from '@node-rs/crc32';
 import { WalError } from '../errors.ts';
-import { crc32c } from './crc32c.ts';
 
 export const segmentHeaderBytes = 64;
 export const formatVersion = 1;

@@ -1,4 +1,4 @@
-import { crc32c } from './crc32c.ts';
+import { crc32c } from '@node-rs/crc32';
 
 const checksum = (lsn: string): string => crc32c(Buffer.from(lsn)).toString(16).padStart(8, '0');
 

@@ -241,6 +241,12 @@ describe('the file source', () => {
 
   it.each([
     ['a.csv', Buffer.from('a\n\xcf\xf0\xe8\xe2\xe5\xf2\n', 'latin1'), 'Set config.encoding'],
+    [
+      'a.csv',
+      Buffer.from('note\nthe server \xd1\xe5\xf0\xe2\xe5\xf0 is down in the morning\n', 'latin1'),
+      'Set config.encoding',
+    ],
+    ['a.csv', Buffer.from('\xff\xfe\0\0a\0\0\0', 'latin1'), 'UTF-32'],
     ['a.csv', 'PK\x03\x04', 'workbook'],
     ['a.csv.gz', gzipSync('a\n1\n').subarray(0, 15), "a.csv.gz can't be read"],
     ['a.parquet', 'text', "a.parquet can't be read"],

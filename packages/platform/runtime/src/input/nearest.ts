@@ -1,4 +1,4 @@
-import { editDistance } from '../edit-distance.ts';
+import editDistance from 'leven';
 
 /** The candidate that a mistyped name most likely meant, or undefined if none is similar. */
 export function nearest(name: string, candidates: readonly string[]): string | undefined {

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
+import { guessEncoding } from './encoding.ts';
 import { InputError } from './input-error.ts';
 
 const readProblems: Readonly<Record<string, string>> = {
@@ -62,10 +63,9 @@ function utf16Of([first, second]: Buffer): string | undefined {
 function decodeLine(latin1: string, index: number): string {
   const bytes = Buffer.from(latin1, 'latin1');
   if (isUtf8(bytes)) return bytes.toString();
-  const content = latin1.replace(/(^|\s)#.*/s, '');
-  if (isUtf8(Buffer.from(content, 'latin1'))) return bytes.toString();
-  // Western words have few letters beyond ASCII in a row. Cyrillic, Greek and Asian encodings have many.
-  if (/[\x80-\xff]{4}/.test(content))
+  const content = Buffer.from(latin1.replace(/(^|\s)#.*/s, ''), 'latin1');
+  if (isUtf8(content)) return bytes.toString();
+  if (guessEncoding(content) !== 'windows-1252')
     throw new InputError('the text is neither UTF-8 nor Windows-1252. Save the file as UTF-8', index + 1);
   return new TextDecoder('windows-1252').decode(bytes);
 }

@@ -1,4 +1,5 @@
 // Writes a query in a normal form, which parses to the same tree.
+import { nsPerUnit } from '@signaldb/codecs/duration';
 
 import type { Grouping } from '@signaldb/promql/vector';
 import type { Matcher } from '@signaldb/query-kit/patterns';
@@ -59,7 +60,7 @@ function formatStage(stage: Stage): string {
   }
 }
 
-const nsOfUnits = Object.entries({ d: 86_400e9, h: 3600e9, m: 60e9, s: 1e9, ms: 1e6 });
+const nsOfUnits = (['d', 'h', 'm', 's', 'ms'] as const).map((unit) => [unit, nsPerUnit[unit]] as const);
 
 function formatDuration(ns: bigint): string {
   if (ns < 0n) return `-${formatDuration(-ns)}`;

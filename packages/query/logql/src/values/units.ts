@@ -1,4 +1,5 @@
 // Numbers, durations and sizes in labels and queries. Clients see Go's texts for invalid ones in `__error_details__`.
+import { nsPerUnit } from '@signaldb/codecs/duration';
 import { parseDurationMs } from '@signaldb/query-kit/time';
 import { quote } from './quote.ts';
 
@@ -31,7 +32,8 @@ function readNumber(text: string): number | string {
   return parseNumber(text) ?? `strconv.ParseFloat: parsing ${quote(text)}: ${reason()}`;
 }
 
-const nsOfUnit = new Map(Object.entries({ ns: 1, us: 1e3, µs: 1e3, μs: 1e3, ms: 1e6, s: 1e9, m: 60e9, h: 3600e9 }));
+/** Go has no units beyond hours. */
+const nsOfUnit = new Map(Object.entries(nsPerUnit).filter(([, ns]) => ns <= nsPerUnit.h));
 const durationPart = /(\d*)(?:\.(\d*))?([^\d.]*)/y;
 
 const quoteBytes = (text: string): string =>

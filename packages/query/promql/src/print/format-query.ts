@@ -1,13 +1,11 @@
 // Writes a query in the layout of Prometheus' `format_query`.
+import { msPerUnit } from '@signaldb/codecs/duration';
 import type { Matcher } from '@signaldb/query-kit/patterns';
 import { selectorsOf } from '../engine/selected-times.ts';
 import { quote } from '../errors.ts';
 import { formatDecimal } from '../format-number.ts';
 import type { Aggregate, Binary, Expression, Subquery, TimeShift } from '../parse/ast.ts';
 import { parseUnevaluated, splitName } from './written.ts';
-
-/** The length of each of the units `y w d h m s ms`. */
-const unitsMs = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
 
 /** A longer expression gets a line for each of its operands. */
 const lineBytesMax = 100;
@@ -24,8 +22,8 @@ function braces(matchers: readonly Matcher[]): string {
 function duration(ms: number): string {
   let rest = Math.abs(ms);
   let text = '';
-  for (const [i, unit] of ['y', 'w', 'd', 'h', 'm', 's', 'ms'].entries()) {
-    const unitMs = unitsMs[i]!;
+  for (const [i, unit] of (['y', 'w', 'd', 'h', 'm', 's', 'ms'] as const).entries()) {
+    const unitMs = msPerUnit(unit);
     if (rest < unitMs || (i < 2 && rest % unitMs !== 0)) continue;
     text += `${Math.floor(rest / unitMs)}${unit}`;
     rest %= unitMs;

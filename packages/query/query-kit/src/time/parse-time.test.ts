@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { parseDurationMs, parseDurationNs, parseTime } from './parse-time.ts';
+import { parseDurationNs } from '@signaldb/codecs/duration';
+import { parseDurationMs, parseTime } from './parse-time.ts';
 
 test.each([
   ['1700000000', 1_700_000_000_000_000_000n],

@@ -1,4 +1,5 @@
 // Times and durations as clients and queries write them.
+import { parseDurationNs } from '@signaldb/codecs/duration';
 import { nsPerMs, nsPerSecond } from './time-range.ts';
 
 // A plus sign that wasn't escaped in a URL arrives as a space.
@@ -24,36 +25,6 @@ export function parseTime(text: string): bigint | undefined {
   if (!date.toJSON()?.startsWith(local)) return undefined;
   const offsetNs = BigInt(Number(hours) * 3600 + Number(minutes) * 60) * nsPerSecond;
   return BigInt(date.getTime()) * nsPerMs + fractionNs(fraction) + (sign === '-' ? offsetNs : -offsetNs);
-}
-
-const [minute, hour, day] = [60e9, 3600e9, 86_400e9];
-/** The two µ are the micro sign and the Greek letter. */
-const nsPerUnit = {
-  ns: 1,
-  us: 1e3,
-  µs: 1e3,
-  μs: 1e3,
-  ms: 1e6,
-  s: 1e9,
-  m: minute,
-  h: hour,
-  d: day,
-  w: 7 * day,
-  y: 365 * day,
-};
-const durationPart = /(\d{1,20}(?:\.\d*)?|\.\d+)(ns|us|µs|μs|ms|s|m|h|d|w|y)/y;
-
-/** Parses a duration such as `1.5s`, `1h30m` or `7d` to nanoseconds. The units may stand in any order. */
-export function parseDurationNs(text: string): bigint | undefined {
-  let ns = 0n;
-  durationPart.lastIndex = 0;
-  do {
-    const [, count, unit] = durationPart.exec(text) ?? [];
-    if (count === undefined) return undefined;
-    const size = nsPerUnit[unit as keyof typeof nsPerUnit];
-    ns += count.includes('.') ? BigInt(Math.round(Number(count) * size)) : BigInt(count) * BigInt(size);
-  } while (durationPart.lastIndex < text.length);
-  return ns;
 }
 
 /** Parses a duration in Prometheus' stricter syntax, whole numbers from years down to `ms`, to milliseconds. */

@@ -1,7 +1,7 @@
 // Lines are found in a "raw" string that has one character for each code unit of the file, so that an index in it gives
 // the offset in the file. Lines are decoded afterwards, so a damaged one affects no other.
 import { PermanentError } from '@signaldb/pipeline';
-import { analyse } from 'chardet';
+import { guessEncoding } from '@signaldb/runtime';
 import { encodingName } from './text-options.ts';
 
 export interface Encoding {
@@ -18,19 +18,20 @@ export interface Encoding {
 const beyondAscii = /[\x80-\xff]/;
 const sampleCharacters = 16 << 10;
 
-/** The name of the encoding that chardet finds. Its guesses among code pages are too weak to store text by them. */
-function detect(raw: string): string {
-  const start = Math.max(0, raw.search(beyondAscii) - 100);
-  const sample = raw.slice(start, start + sampleCharacters);
-  const matches = analyse(Buffer.from(sample, 'latin1'));
-  const unicode = matches.find(({ name }) => name.startsWith('UTF'));
-  if (unicode?.name.startsWith('UTF-32')) throw new PermanentError('it is UTF-32. Save it as UTF-8');
-  if (unicode) return unicode.name.toLowerCase();
-  const [best] = matches;
-  // UTF-8 with a damaged byte looks like a Latin code page, as which its other characters would be stored wrongly.
-  if (!best || best.confidence <= 10 || /8859-[129]$|125[02478]$/.test(best.name))
-    return /[\xc2-\xc5][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}/.test(sample) ? 'utf-8' : 'windows-1252';
-  throw new PermanentError(`it is neither UTF-8 nor Windows-1252. Set config.encoding, perhaps to ${best.name}`);
+const markedEncodings: Readonly<Record<string, string>> = {
+  '\xef\xbb\xbf': 'utf-8',
+  '\xff\xfe': 'utf-16le',
+  '\xfe\xff': 'utf-16be',
+};
+
+/** Guesses from the first part that has characters beyond ASCII. */
+function detect(...parts: string[]): string {
+  // A part may begin within a character of UTF-8.
+  const raw = parts.map((part) => part.replace(/^[\x80-\xbf]{1,3}/, '')).find((part) => beyondAscii.test(part)) ?? '';
+  const start = raw.search(beyondAscii);
+  const name = guessEncoding(Buffer.from(raw.slice(start, start + sampleCharacters), 'latin1'));
+  if (name) return name;
+  throw new PermanentError('it is neither UTF-8 nor Windows-1252. Set config.encoding, such as windows-1251 or gbk');
 }
 
 /**
@@ -40,8 +41,9 @@ function detect(raw: string): string {
  */
 export function encodingOf(head: Buffer, label: string | undefined): Encoding {
   const start = head.toString('latin1');
-  const markBytes = /^(\xef\xbb\xbf|\xff\xfe|(\0\0)?\xfe\xff)?/.exec(start)![0].length;
-  let name = markBytes > 0 ? detect(start.slice(0, 4)) : label && encodingName(label);
+  if (/^(\xff\xfe\0\0|\0\0\xfe\xff)/.test(start)) throw new PermanentError('it is UTF-32. Save it as UTF-8');
+  const mark = Object.keys(markedEncodings).find((bytes) => start.startsWith(bytes)) ?? '';
+  let name = markedEncodings[mark] ?? (label && encodingName(label));
   const isWide = name?.startsWith('utf-16') ?? false;
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   /** The bytes that were read last. They are a better sample than one line. */
@@ -51,7 +53,7 @@ export function encodingOf(head: Buffer, label: string | undefined): Encoding {
       return name ?? 'utf-8';
     },
     unitBytes: isWide ? 2 : 1,
-    markBytes,
+    markBytes: mark.length,
     raw(bytes) {
       if (!isWide) latest = bytes.toString('latin1');
       const units = bytes.subarray(0, bytes.length & ~1);
@@ -60,7 +62,7 @@ export function encodingOf(head: Buffer, label: string | undefined): Encoding {
     decode(raw) {
       if (isWide) return raw.isWellFormed() ? raw : undefined;
       if (!beyondAscii.test(raw)) return raw;
-      name ??= detect(latest);
+      name ??= detect(latest, raw);
       decoder ??= new TextDecoder(name, { fatal: true, ignoreBOM: true });
       try {
         return decoder.decode(Buffer.from(raw, 'latin1'));
