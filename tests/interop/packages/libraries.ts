@@ -29,8 +29,8 @@ await client.close();
 console.log(error instanceof GrpcError ? 'one class' : error);`;
 
 /** The messages between services aren't packed. */
-const internal = `console.log('hotFiles' in (await import('@signaldb/protocol')));
-export {};`;
+const internal = `import * as protocol from '@signaldb/protocol';
+console.log('hotFiles' in protocol);`;
 
 /**
  * Packs the libraries. Then compiles and runs a program with each tarball alone, and one with all of them. The short form
