@@ -19,7 +19,6 @@ import { addsUp } from './select/selected-metric.ts';
 import { type Share, sharesMax, splitShare } from './select/shares.ts';
 import { withRequiredLabels } from './select/stream-labels.ts';
 import { firstOutputSection, StreamSamples, timesSection } from './select/stream-samples.ts';
-import { thinningOf } from './select/thinning.ts';
 import { severalStarts } from './series-index/group-index.ts';
 import { mergeIntervals } from './series-index/intervals.ts';
 import { StreamOutputs, seriesPerYield } from './stream-outputs.ts';
@@ -127,8 +126,7 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
     [...new Set(found.metrics)],
     Math.min(times.startMs - 1, selection.startsAfterMs ?? Infinity),
   );
-  const thinning = thinningOf(plan, plan.heads.firstTimeMs, selection.usedSamples);
-  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, times, pathsIn, thinning });
+  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, times, pathsIn });
   const { numbers } = reader;
   const scan: Scan = {
     found,

@@ -6,7 +6,6 @@ export { instantQuery, type QueryResult, rangeQuery } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';
 export type { Usage } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries, Walk } from './engine/source.ts';
-export type { UsedSamples } from './engine/used-samples.ts';
 export { walkedMsMin } from './engine/walk-windows.ts';
 export { formatDecimal } from './format-number.ts';
 export { deltaSpreadMsMax } from './functions/deltas.ts';

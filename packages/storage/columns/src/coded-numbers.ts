@@ -91,23 +91,6 @@ export class CodedNumbers {
     if (margins < 0) throw unknownCode(dictionary);
   }
 
-  /** Writes the numbers of the values at ascending positions, to which `shift` is added. @throws ParquetError */
-  gather(positions: Int32Array, shift: number, into: Float64Array, at: number): void {
-    const { view } = this.#page;
-    const dictionary = this.#dictionary;
-    const width = this.#width;
-    const mask = ~(-1 << width);
-    this.#rewindFor(positions[0]! + shift);
-    for (let i = 0; i < positions.length; i++) {
-      const position = positions[i]! + shift;
-      while (this.#to <= position) this.#nextRun();
-      const bit = 8 * this.#runAt + (this.#isPacked ? (position - this.#from) * width : 0);
-      const code = (view.getInt32(bit >> 3, true) >> (bit & 7)) & mask;
-      if (code >= dictionary.length) throw unknownCode(dictionary);
-      into[at + i] = dictionary[code]!;
-    }
-  }
-
   #rewindFor(position: number): void {
     if (position >= this.#from) return;
     this.#page.at = this.#start;

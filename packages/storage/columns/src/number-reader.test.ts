@@ -76,7 +76,7 @@ it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('copies many rows at once 
   expect([...numbers]).toEqual(Array.from(numbers, (_, row) => decodedRow(slice, row)[0] ?? NaN));
 });
 
-it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('gathers single rows of %s, also backwards', async (path) => {
+it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('copies single rows of %s, also backwards', async (path) => {
   const [group] = await openRowGroups(bytesReader(ownFile));
   const column = (await group!.read([path])).get(path)!;
   const reader = signed();
@@ -85,7 +85,8 @@ it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('gathers single rows of %s
   for (const first of [6000, 4100]) {
     reader.seek(first);
     const numbers = new Float64Array(1 + positions.length);
-    reader.gather(positions, first - reader.from, numbers, 1);
+    for (const [i, row] of positions.map((own) => first - reader.from + own).entries())
+      reader.copy(row, row + 1, numbers, 1 + i);
     expect([...numbers]).toEqual([0, ...Array.from(positions, (i) => decodedRow(column, first + i)[0] ?? NaN)]);
   }
 });

@@ -112,26 +112,6 @@ export class NumberReader {
     }
   }
 
-  /** Like `copy`, for the elements at ascending positions, to which `shift` is added. */
-  gather(positions: Int32Array, shift: number, into: Float64Array, at: number): void {
-    const plain = this.#plain;
-    if (this.nulls.length > 0)
-      for (let i = 0; i < positions.length; i++)
-        this.copy(positions[i]! + shift, positions[i]! + shift + 1, into, at + i);
-    else if (plain) {
-      const { view } = plain;
-      const start = plain.start + 8 * shift;
-      for (let i = 0; i < positions.length; i++)
-        if (this.hasDoubles) into[at + i] = view.getFloat64(start + 8 * positions[i]!, true);
-        else this.#convertLongs(view, start + 8 * positions[i]!, 1, into, at + i);
-    } else
-      try {
-        this.#coded.gather(positions, shift, into, at);
-      } catch (error) {
-        throw errorInColumn(this.#pages!, error);
-      }
-  }
-
   get #convert(): ConvertNumbers {
     return this.hasDoubles ? copyDoubles : this.#convertLongs;
   }

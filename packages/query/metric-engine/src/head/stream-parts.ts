@@ -16,7 +16,7 @@ import type { TableStreams } from './table-streams.ts';
 
 /** The JSON object of such a part. */
 export interface StreamsHeader
-  extends Pick<HeadStreams, 'metrics' | 'replicas' | 'minTimeMs'>,
+  extends Pick<TableStreams, 'metrics' | 'replicas' | 'minTimeMs'>,
     Omit<LabelTexts, 'labelNames'> {
   readonly table: string;
   /** The distinct values of `StreamDescription.replica`. */
@@ -120,7 +120,6 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
   readonly metrics: readonly Metric[];
   readonly metricOf: Int32Array;
   readonly usedMetrics: readonly number[];
-  readonly minTimeMs: number;
   readonly source: StreamSource = this;
   readonly replicas: HeadStreams['replicas'];
   readonly texts: LabelTexts;
@@ -140,7 +139,6 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
     this.#header = header;
     this.metrics = header.metrics.map((metric) => inTable(header.table, metric));
     this.usedMetrics = [...header.metrics.keys()];
-    this.minTimeMs = header.minTimeMs;
     this.replicas = header.replicas;
     this.metricOf = nextInts(streams);
     this.#records = nextInts(recordSize * streams);

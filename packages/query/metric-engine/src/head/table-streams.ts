@@ -25,6 +25,7 @@ export class TableStreams implements HeadStreams {
   readonly metrics: readonly Metric[];
   readonly metricOf: Int32Array;
   readonly usedMetrics: readonly number[];
+  /** None of the samples within the request's times is earlier. A querier of release 0.7 relies on it. */
   readonly minTimeMs: number;
   readonly source: StreamSource;
   readonly replicas: readonly (readonly string[])[];

@@ -1,14 +1,12 @@
 // Copies the runs of sorted files straight from their pages, without decoding whole columns into the cache.
 import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
-import type { UsedSamples } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { isStaleCode, millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
 import { startOfRun } from './copy-samples.ts';
-import { copyUsedBuckets, copyUsedNumbers } from './copy-used-rows.ts';
 import type { PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
-import { firstOutputSection, isIncreasing, type StreamSamples, timesSection } from './stream-samples.ts';
+import { firstOutputSection, type StreamSamples, timesSection } from './stream-samples.ts';
 
 const toMilliseconds: ConvertNumbers = (view, start, count, into, at) => {
   for (let i = 0, byte = start; i < count; i++, byte += 8)
@@ -82,24 +80,6 @@ function copyBuckets(
   }
 }
 
-/** The samples of a run that a query uses. */
-interface Choice {
-  readonly positions: Int32Array;
-  readonly timesMs: Float64Array;
-}
-
-function choose(used: UsedSamples, all: Float64Array): Choice | undefined {
-  const among = used.among(all);
-  if (!among) return undefined;
-  // The first and the last sample show whether the run's sender follows that of another run.
-  const inner = among.subarray(countUpTo(among, 0), countUpTo(among, all.length - 2));
-  const positions = new Int32Array(inner.length + 2).fill(all.length - 1, 1);
-  positions.set(inner, 1);
-  const timesMs = new Float64Array(positions.length);
-  for (let i = 0; i < positions.length; i++) timesMs[i] = all[positions[i]!]!;
-  return { positions, timesMs };
-}
-
 /** Copies the runs of one read at a time. */
 export class PageCopier {
   #numbers: Float64Array = new Float64Array(0);
@@ -110,8 +90,6 @@ export class PageCopier {
   #columns: Columns = new Map();
   /** Of the current run, if the column of start times wasn't read. */
   #startMs = 0;
-  /** For the last list of times. The series of one target follow each other, and have the same. */
-  #chosen: { readonly list: number; readonly choice: Choice | undefined } | undefined;
 
   /** Changes to the columns of a read whose runs are consecutive rows in the order of time. */
   open(columns: Columns, numbers: Float64Array, times: Times): void {
@@ -119,14 +97,10 @@ export class PageCopier {
     this.#times = times;
     this.#columns = columns;
     this.#opened.clear();
-    this.#chosen = undefined;
   }
 
-  /**
-   * Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing.
-   * @param used set if the run may be thinned
-   */
-  copy(read: PlannedRead, run: number, stream: StreamSamples, used: UsedSamples | undefined): boolean {
+  /** Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing. */
+  copy(read: PlannedRead, run: number, stream: StreamSamples): boolean {
     if (!this.#canRead(stream.selected)) return false;
     const numbers = this.#numbers;
     const row = read.starts[run]! - read.fromRow;
@@ -135,17 +109,8 @@ export class PageCopier {
     // The stream has room for the whole run.
     const first = stream.next(timesSection);
     if (read.times) {
-      const list = read.timeLists[run]!;
-      let choice = used && this.#chosen?.list === list ? this.#chosen.choice : undefined;
-      if (!choice) {
-        const isOrdered = read.times.write(list, this.#times.startMs, length, numbers, first);
-        if (used && isOrdered && this.#chosen?.list !== list) {
-          choice = choose(used, numbers.subarray(first, first + length));
-          this.#chosen = { list, choice };
-        }
-      }
-      if (choice) this.#copyChosen(row, choice, stream);
-      else this.#copyValues(row, row + length, stream);
+      read.times.write(read.timeLists[run]!, this.#times.startMs, length, numbers, first);
+      this.#copyValues(row, row + length, stream);
       return true;
     }
     const time = this.#reader('time');
@@ -155,27 +120,8 @@ export class PageCopier {
     const from = countUpTo(numbers, this.#times.startMs - 1, first, end);
     const to = countUpTo(numbers, this.#times.endMs, from, end);
     if (from > first) numbers.copyWithin(first, from, to);
-    if (from === to) return true;
-    const timesMs = used && numbers.subarray(first, first + to - from);
-    const choice = timesMs && isIncreasing(timesMs) && choose(used, timesMs);
-    if (choice) this.#copyChosen(row + from - first, choice, stream);
-    else this.#copyValues(row + from - first, row + to - first, stream);
+    if (from < to) this.#copyValues(row + from - first, row + to - first, stream);
     return true;
-  }
-
-  /** Copies the times and values of some rows of a run. */
-  #copyChosen(firstRow: number, { positions, timesMs }: Choice, stream: StreamSamples): void {
-    const { outputs, listPositions } = stream.selected;
-    const rows = { firstRow, positions, stream, into: this.#numbers };
-    this.#numbers.set(timesMs, stream.next(timesSection));
-    this.#copyStarts(firstRow, firstRow + 1, stream);
-    const flags = this.#columns.get('flags');
-    for (let i = 0; flags && i < positions.length; i++)
-      if (isStaleCode(flags.values, flags.codes[firstRow + positions[i]!]!)) stream.markStale(i);
-    if (listPositions.length > 0) copyUsedBuckets(this.#reader('bucket_counts')!, rows);
-    for (let output = listPositions.length; output < outputs.length; output++)
-      copyUsedNumbers(this.#reader(outputs[output]!.source as string)!, rows, firstOutputSection + output);
-    stream.length += positions.length;
   }
 
   #reader(path: string): NumberReader | undefined {

@@ -50,8 +50,6 @@ export interface HeadStreams {
   readonly metricOf: Int32Array;
   /** The distinct metrics of `ids`. */
   readonly usedMetrics: readonly number[];
-  /** None of their samples within the request's times is earlier. */
-  readonly minTimeMs: number;
   /** For each replica label, up to two values that matching streams have around the request's times. One may be "". */
   readonly replicas: readonly (readonly string[])[];
   /** At least the number of a stream's samples. It may be 0. */

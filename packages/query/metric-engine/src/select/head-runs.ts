@@ -27,11 +27,6 @@ export class HeadRuns {
     this.#runs = new Int32Array(runSize * (count + 1));
   }
 
-  /** None of the heads' samples is earlier. Infinity if there are none. */
-  get firstTimeMs(): number {
-    return Math.min(...this.#heads.map(({ head }) => head.minTimeMs));
-  }
-
   /** Adds the heads' streams to the found ones. @throws QueryError if there are too many series */
   async plan({ slice }: MetricStore, seriesMax: number): Promise<void> {
     for (const [head, { ids }] of this.#heads.entries()) {

@@ -18,16 +18,12 @@ interface Runs {
   readonly lengths: Uint32Array;
   /** With `PlannedRead.times`, their lists there. */
   readonly timeLists: Uint32Array;
-  /** The ticks of their first times in the upper 16 bits, and of their last times in the lower ones. */
-  readonly ticks: Uint32Array;
-  /** 1 where the index has `isRising`. */
-  readonly rising: Uint32Array;
   /** As in the index. Those of remote write are all equal, unless they are cumulative. */
   readonly startKeys: Uint32Array;
 }
 
 /** A row group, or a range of its rows, that has rows of selected streams. */
-export interface PlannedRead extends Runs, Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'> {
+export interface PlannedRead extends Runs, Pick<GroupSummary, 'maxTimeMs'> {
   readonly group: PointGroup;
   /** Whether the rows of a stream are scattered, as in files that aren't sorted by series. */
   readonly isIndirect: boolean;
@@ -72,15 +68,13 @@ const partialShareMax = 0.5;
 const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.fileStartMs ?? minTimeMs;
 
 const mapRuns = (
-  { streams, starts, lengths, timeLists, ticks, rising, startKeys }: Runs,
+  { streams, starts, lengths, timeLists, startKeys }: Runs,
   convert: (numbers: Uint32Array) => Uint32Array,
 ): Runs => ({
   streams: convert(streams),
   starts: convert(starts),
   lengths: convert(lengths),
   timeLists: convert(timeLists),
-  ticks: convert(ticks),
-  rising: convert(rising),
   startKeys: convert(startKeys),
 });
 
@@ -128,8 +122,6 @@ export async function planReads(
     starts: none,
     lengths: none,
     timeLists: none,
-    ticks: none,
-    rising: none,
     startKeys: none,
   };
   const needsIndex = (summary: GroupSummary): boolean => {
@@ -143,13 +135,13 @@ export async function planReads(
     needsIndex,
     (index, group) => {
       const { summary, data } = index;
-      const { rowStarts, rowCounts, order, isAscending, firstTicks, lastTicks, isRising } = data;
+      const { rowStarts, rowCounts, order, isAscending } = data;
       const lists = data.timeSteps && !keepsAllRows ? new TimeLists(data.timeSteps, summary.minTimeMs) : undefined;
       const cutsStart = lists !== undefined && summary.minTimeMs < times.startMs;
       const cutsEnd = lists !== undefined && summary.maxTimeMs > times.endMs;
       if (scratch.streams.length < rowStarts.length)
         scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
-      const { streams, starts, lengths, timeLists, ticks, rising, startKeys } = scratch;
+      const { streams, starts, lengths, timeLists, startKeys } = scratch;
       let count = 0;
       const source = isWanted && new IndexStreams(index, store);
       selector.visitStreams(index, times, (stream, selected) => {
@@ -169,8 +161,6 @@ export async function planReads(
         if (from >= to) return;
         streams[count] = number;
         timeLists[count] = list;
-        ticks[count] = (firstTicks[stream]! << 16) | lastTicks[stream]!;
-        rising[count] = isRising?.[stream] === '1' ? 1 : 0;
         const hasStart = !selected.metric.isVerbatim || isCumulative(selected.metric);
         startKeys[count] = hasStart ? (data.startKeys[stream] ?? severalStarts) : startKeyOf(0);
         starts[count] = rowStarts[stream]! + from;
@@ -185,7 +175,6 @@ export async function planReads(
         isAscending,
         times: lists,
         rank,
-        minTimeMs: summary.minTimeMs,
         maxTimeMs: summary.maxTimeMs,
         ...rowsOf(runs, index),
         ...runs,

@@ -7,7 +7,6 @@ import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
 import { aheadMax, type MetricStore, smallAheadMax, type Times } from './point-groups.ts';
 import { releaseNumbers, takeNumbers } from './spare-numbers.ts';
 import type { StreamSamples } from './stream-samples.ts';
-import type { Thinning } from './thinning.ts';
 
 /** Whether the runs of a read can be copied from their pages. */
 const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>
@@ -24,7 +23,6 @@ export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'
   readonly times: Times;
   /** The columns that a read needs. */
   readonly pathsIn: (read: PlannedRead, rows: RowGroup) => string[];
-  readonly thinning: Thinning | undefined;
 }
 
 /** Reads batches in their order. It fetches ahead across them, so that requests to the object store overlap. */
@@ -58,7 +56,7 @@ export class BatchReader {
 
   /** @param streamOf the samples of a stream of the batch, by its number in the plan */
   async read({ reads }: Batch, streamOf: (number: number) => StreamSamples): Promise<void> {
-    const { slice, times, thinning } = this.#options;
+    const { slice, times } = this.#options;
     for (const { read, runs, hasLongVisits, isContinued } of reads) {
       this.#fetchAhead();
       const kept = this.#kept.get(read);
@@ -67,11 +65,10 @@ export class BatchReader {
       this.#kept.delete(read);
       const canKeep = this.#kept.size < keptCopiersMax;
       const paged = kept?.copier ?? (isPaged(read) && (hasLongVisits || canKeep) ? this.#open(fetched) : undefined);
-      const thinned = thinning?.runs.get(read);
       let decoded: RunCopier | undefined;
       for (let i = 0; i < runs.length; i++) {
         const stream = streamOf(read.streams[runs[i]!]!);
-        if (paged?.copy(read, runs[i]!, stream, thinned?.[runs[i]!] ? thinning!.used : undefined)) continue;
+        if (paged?.copy(read, runs[i]!, stream)) continue;
         decoded ??= new RunCopier(read, fetched, this.numbers, times);
         decoded.copy(runs[i]!, stream);
       }

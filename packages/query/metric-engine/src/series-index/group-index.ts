@@ -64,8 +64,6 @@ export interface IndexData
   /** For each stream, the position of its times in `timeSteps`. Only some stored indexes have both: see `TimeLists`. */
   readonly timeLists?: Codes;
   readonly timeSteps?: Codes;
-  /** For each stream, "1" if it is known that no value of it decreases, is NaN or is a stale marker. */
-  readonly isRising?: string | undefined;
 }
 
 /** In place of the number of a label that a set lacks. */
@@ -77,12 +75,6 @@ const ticks = 0xffff;
 /** The tick of a time. It never decreases as the time grows. */
 export const tickOf = ({ minTimeMs, maxTimeMs }: GroupSummary, timeMs: number): number =>
   Math.floor(((timeMs - minTimeMs) / (maxTimeMs - minTimeMs + 1)) * ticks);
-
-/** The time at which a tick begins, except for rounding. */
-export const startOfTick = (
-  { minTimeMs, maxTimeMs }: Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'>,
-  tick: number,
-): number => minTimeMs + ((maxTimeMs - minTimeMs + 1) * tick) / ticks;
 
 /** Copies numbers into the smallest array that holds them. */
 export function narrow(numbers: Uint32Array): Codes {

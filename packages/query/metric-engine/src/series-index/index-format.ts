@@ -41,10 +41,10 @@ export const signatureOf = (table: string, group: RowGroup): number =>
   crc32([group.rows, ...indexedPaths(table, group).sort()].join('\n'));
 
 export function encodeSection(data: IndexData): Uint8Array {
-  const { names, values, targetTimesMs, isAscending, isRising } = data;
+  const { names, values, targetTimesMs, isAscending } = data;
   const arrays = arrayNames.flatMap((name) => data[name] ?? []);
   const shapes = arrays.map((array) => [array.BYTES_PER_ELEMENT, array.length]);
-  const head = withLength(Buffer.from(JSON.stringify({ names, values, targetTimesMs, isAscending, isRising, shapes })));
+  const head = withLength(Buffer.from(JSON.stringify({ names, values, targetTimesMs, isAscending, shapes })));
   return compress(Buffer.concat([...head, ...arrays.map((a) => new Uint8Array(a.buffer, a.byteOffset, a.byteLength))]));
 }
 

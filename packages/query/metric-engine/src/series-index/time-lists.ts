@@ -75,13 +75,12 @@ export class TimeLists {
     return length;
   }
 
-  /** Writes the first `count` times of a list that are at least `startMs`. Returns false if one may occur twice. */
-  write(list: number, startMs: number, count: number, into: Float64Array, first: number): boolean {
+  /** Writes the first `count` times of a list that are at least `startMs`. */
+  write(list: number, startMs: number, count: number, into: Float64Array, first: number): void {
     const steps = this.#steps;
     const end = first + count;
     let timeMs = this.#minTimeMs + steps[list]!;
     let next = first;
-    let isIncreasing = true;
     if (timeMs >= startMs && next < end) into[next++] = timeMs;
     for (let at = list + 1; next < end && at < steps.length; at += 2) {
       const intervalMs = steps[at]!;
@@ -93,8 +92,6 @@ export class TimeLists {
       for (let i = 0; i < written; i++) into[next + i] = firstMs + i * intervalMs;
       next += written;
       timeMs += repeats * intervalMs;
-      if (intervalMs === 0) isIncreasing = false;
     }
-    return isIncreasing;
   }
 }

@@ -7,7 +7,6 @@ import { compress, withLength } from './frames.ts';
 import type { IndexData } from './group-index.ts';
 import { type Directory, type DirectoryGroup, encodeSection, magic, signatureOf, version } from './index-format.ts';
 import { PostingsBuilder } from './postings.ts';
-import { findRising } from './rising-streams.ts';
 import { buildTimeLists } from './time-lists.ts';
 
 /** Adds the labels of a row group to their postings. Returns the names that it has. */
@@ -46,9 +45,8 @@ export async function buildSeriesIndex(file: ByteReader, table: string, stored =
     const timesMs = timesOf(columns.get('time'), group.rows);
     const index = buildIndex(table, columns, group.rows, timesMs);
     const { summary, data } = index;
-    const isRising = await findRising(group, index);
     const names = addLabels(labels, data, groups.length);
-    const section = encodeSection({ ...data, ...buildTimeLists(data, timesMs, summary), isRising });
+    const section = encodeSection({ ...data, ...buildTimeLists(data, timesMs, summary) });
     const { minTimeMs, maxTimeMs } = summary;
     sections.push(section);
     groups.push({

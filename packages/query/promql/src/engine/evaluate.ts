@@ -48,7 +48,6 @@ import {
   withoutStale,
   withTimes,
 } from './select.ts';
-import { usedSamplesOf, type WindowUse } from './used-samples.ts';
 import { longWindowMsMin, type WalkedCall, walkWindows } from './walk-windows.ts';
 
 const subqueryStepMsDefault = 60_000;
@@ -291,12 +290,6 @@ export function modifiedRanges(scope: Scope, node: RangeSelector | Subquery): Mo
   return { modifier: node.modifier, ends: shiftedGrid(scope, node), rangeMs: node.rangeMs };
 }
 
-const windowUses: Partial<Record<RangeFunctionName, WindowUse>> = {
-  rate: 'edges',
-  increase: 'edges',
-  irate: 'lastTwo',
-};
-
 async function evaluateRangeCall(
   scope: Scope,
   frame: Frame,
@@ -314,14 +307,13 @@ async function evaluateRangeCall(
   const checkedNames = new Set(['']);
   const aheadMs = modified ? 0 : Math.max(0, deltaSpreadMsMax - range.rangeMs);
   const hasConstantCost = !modified && constantTimeFunctions.has(name);
-  const usedSamples = usedSamplesOf(windows, ranges ? undefined : windowUses[name]);
   const isStreamed = fold !== undefined && (range.rangeMs >= longWindowMsMin || streamsSeries(scope, windows.ends));
   const prepare = ({ timesMs, deltaStartsMs }: SampledSeries): RangeFunction => {
     // The rate of a window may come from a delta that ends after it.
     windows.locate(timesMs, deltaStartsMs && name === 'rate' ? aheadMs : 0);
     return modified ?? (deltaStartsMs ? ofDeltas(name) : rangeFunctions[name]);
   };
-  const use = { usedLabels: fold?.usedLabels, usedSamples, isStreamed, isCounted: counterFunctions.has(name) };
+  const use = { usedLabels: fold?.usedLabels, isStreamed, isCounted: counterFunctions.has(name) };
   for await (const batch of evaluateRange(scope, range, use)) {
     const groups = fold?.size ?? 0;
     for (const input of batch) {

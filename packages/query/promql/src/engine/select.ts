@@ -12,7 +12,6 @@ import { type Labels, metricName } from '../vector/labels.ts';
 import { hasSamples, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
 import type { Selection, StoredSeries } from './source.ts';
-import { usedSamplesOf } from './used-samples.ts';
 
 /** What the operators above an expression use of its histograms: only counts and sums, or also buckets. */
 export type HistogramUse = 'totals' | 'buckets' | undefined;
@@ -81,7 +80,7 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
 }
 
 /** What the operators above a selector use of its series. Default: everything. */
-export interface SeriesUse extends Pick<Selection, 'usedLabels' | 'usedSamples' | 'isStreamed'> {
+export interface SeriesUse extends Pick<Selection, 'usedLabels' | 'isStreamed'> {
   /** Whether the function is one of the `counterFunctions`. */
   readonly isCounted?: boolean | undefined;
 }
@@ -90,7 +89,7 @@ export interface SeriesUse extends Pick<Selection, 'usedLabels' | 'usedSamples' 
 export function selectionOf(
   scope: Scope,
   node: InstantSelector | RangeSelector,
-  { usedLabels, usedSamples, isStreamed, isCounted }: SeriesUse = {},
+  { usedLabels, isStreamed, isCounted }: SeriesUse = {},
 ): Selection {
   const { session, histogramUse } = scope;
   const { kind, matchers, start } = node;
@@ -105,7 +104,6 @@ export function selectionOf(
     ...times,
     usesLastOnly,
     usedLabels,
-    usedSamples,
     isStreamed,
     startsAfterMs: isCounted ? times.startMs - 1 : undefined,
     seriesMax: session.seriesAvailable,
@@ -191,9 +189,8 @@ export async function selectInstant(
   const isSmoothed = node.modifier === 'smoothed' && wanted === 'values';
   const windows = isSmoothed ? windowsOf(scope, node) : new Windows(ends, lookbackOf(scope));
   const vector: Vector = [];
-  const usedSamples = usedSamplesOf(windows, isSmoothed ? undefined : 'last');
   const isStreamed = fold !== undefined && streamsSeries(scope, ends);
-  for await (const batch of readSeries(scope, node, { usedLabels: fold?.usedLabels, usedSamples, isStreamed })) {
+  for await (const batch of readSeries(scope, node, { usedLabels: fold?.usedLabels, isStreamed })) {
     const groups = fold?.size ?? 0;
     for (const input of batch) {
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));

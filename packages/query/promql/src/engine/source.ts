@@ -3,7 +3,6 @@ import type { Matcher } from '@signaldb/query-kit/patterns';
 import type { OpenWindows } from '../functions/open-windows.ts';
 import type { SampledSeries } from '../functions/range.ts';
 import type { Labels } from '../vector/labels.ts';
-import type { UsedSamples } from './used-samples.ts';
 
 /** A series as it is stored. The evaluator never changes it, so its arrays may be views into a cache. */
 export interface StoredSeries extends SampledSeries {
@@ -22,8 +21,6 @@ export interface Selection {
   readonly usesLastOnly?: boolean;
   /** If set, a source may leave out all other labels but `__name__`, even if series then look equal. */
   readonly usedLabels?: readonly string[] | undefined;
-  /** If set, a source may leave out the samples that it doesn't choose. */
-  readonly usedSamples?: UsedSamples | undefined;
   /**
    * Set if the samples are used for the increase of a counter. Series then have their `senders`, and at least those
    * `startsMs` that are after this time. Otherwise, a series of several senders has the sums of their values.
