@@ -12,7 +12,7 @@ export { deltaSpreadMsMax } from './functions/deltas.ts';
 export type { OpenWindows } from './functions/open-windows.ts';
 export { filterSamples } from './functions/range.ts';
 export { isCounterReset } from './functions/rate.ts';
-export { changeState } from './functions/run-functions.ts';
+export { changeState } from './functions/run-states.ts';
 export { SampleRun } from './functions/sample-run.ts';
 export { haveOverlap, lifetimeOf } from './functions/senders.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';

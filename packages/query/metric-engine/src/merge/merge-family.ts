@@ -61,7 +61,7 @@ function mergeCopy(parts: readonly Part[], isCounted: boolean, onConflict: () =>
 }
 
 /** @param copies of one series, in the order of their replicas' names */
-export const mergeCopies = (copies: readonly StoredSeries[]): StoredSeries =>
+const mergeCopies = (copies: readonly StoredSeries[]): StoredSeries =>
   copies.length === 1 ? copies[0]! : withStarts({ ...mergeReplicas(copies), startsMs: undefined }, copies);
 
 /** Merges the parts of one series. */

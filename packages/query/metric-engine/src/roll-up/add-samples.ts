@@ -1,9 +1,11 @@
-// Adds the raw samples of some times to the windows of a walk, in pieces whose series fit into memory.
+// Adds the samples that no cell serves to the windows of a walk. They come from the readers of `select`: from pages a day
+// at a time, or from data files and heads in pieces whose series fit into memory.
 import type { SeriesSource, Walk } from '@signaldb/promql';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { contextMs } from '../merge/times.ts';
-import type { Times } from '../select/point-groups.ts';
+import type { MetricStore, Times } from '../select/point-groups.ts';
+import { PackedSeries, type WantedRows } from './samples/packed-series.ts';
 import { SeriesHasher } from './series-hasher.ts';
 
 /** A piece should have about this many samples. More need batches that read the same pages again. */
@@ -13,14 +15,30 @@ const growthMax = 4;
 
 /** Reads the samples of one walk. */
 export class SampleReader {
+  readonly #store: MetricStore;
   readonly #select: SeriesSource['select'];
   readonly #walk: Walk;
   readonly #hasher = new SeriesHasher();
   #pieceHours = firstPieceHours;
 
-  constructor(select: SeriesSource['select'], walk: Walk) {
+  constructor(store: MetricStore, select: SeriesSource['select'], walk: Walk) {
+    this.#store = { ...store, usedLabels: walk.usedLabels };
     this.#select = select;
     this.#walk = walk;
+  }
+
+  /** @param timesOf the times to add of the series with a hash. The rows may reach beyond them, for merging */
+  async addPages(blocks: readonly WantedRows[], timesOf: (low: number, high: number) => Times): Promise<void> {
+    const walk = this.#walk;
+    // Hours in which siblings meet come from data files.
+    const alone = blocks.map((block) => ({ ...block, rows: { ...block.rows, siblings: undefined } }));
+    const packed = new PackedSeries(this.#store, walk, alone);
+    for await (const [number, stored] of packed.read()) {
+      const low = packed.numbers.firstOf(number);
+      const high = packed.numbers.secondOf(number);
+      const series = walk.windows.seriesOf(low, high, walk.groupOf(stored.labels));
+      if (series >= 0) walk.windows.addSamples(series, stored, timesOf(low, high));
+    }
   }
 
   /** Returns false if a series has histograms, deltas or `senders`. */

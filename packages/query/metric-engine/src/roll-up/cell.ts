@@ -3,6 +3,7 @@
 import { filterSamples, SampleRun, type StoredSeries } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { hourMs } from '@signaldb/side-files/day-index';
+import type { Times } from '../select/point-groups.ts';
 
 /** The bits of the field `flags`. */
 export const [startsWithSample, startsStale, hasSamples, endsStale, mixesSenders] = [1, 2, 4, 8, 16];
@@ -112,6 +113,12 @@ export function countHours(hours: number): number {
 
 /** All hours from the first to the last of a mask. */
 export const spanOf = (hours: number): number => hours && 2 ** (32 - Math.clz32(hours)) - (hours & -hours);
+
+/** The times from the first to the last hour of a mask, whose bit 0 is `baseHour`. */
+export const timesOfHours = (hours: number, baseHour: number): Times => ({
+  startMs: (baseHour + firstHourIn(hours)) * hourMs,
+  endMs: (baseHour + 32 - Math.clz32(hours)) * hourMs - 1,
+});
 
 /** Has bit `i` if the hour `baseHour + i` is listed. */
 export const maskOf = (hours: readonly number[], baseHour: number): number =>

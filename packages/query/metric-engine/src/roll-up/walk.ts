@@ -7,13 +7,15 @@ import { contextMs } from '../merge/times.ts';
 import type { MetricStore, Times } from '../select/point-groups.ts';
 import { CellReader } from './add-cells.ts';
 import { SampleReader } from './add-samples.ts';
-import { countHours } from './cell.ts';
+import { countHours, spanOf, timesOfHours } from './cell.ts';
 import { type HourPlan, planHour } from './hour-plan.ts';
-import { inContext, mergedHours } from './merged-hours.ts';
+import { type DayInContext, inContext, mergedHours, widened } from './merged-hours.ts';
 import { PairReader } from './pairs/add-pairs.ts';
+import { blocksAround } from './pairs/families.ts';
 import { rawTimesOf } from './raw-times.ts';
-import { PageReader } from './samples/add-pages.ts';
+import { pagesPart } from './samples/pages.ts';
 import { pagedHoursMin } from './samples/select-packed.ts';
+import { isUsedColumn } from './select-rows.ts';
 import { selectDays } from './selected-days.ts';
 
 /** With more raw hours than this for each hour of cells, reading all samples at once is faster. */
@@ -58,6 +60,12 @@ async function planHours(store: MetricStore, walk: Walk, times: Times) {
   return { plans, rawHours, usesPages };
 }
 
+/** Adds some hours of a day from pages. Merging replicas also needs the hours between and around them. */
+function addPages(samples: SampleReader, days: DayInContext, hours: number, hasPairs: boolean): Promise<void> {
+  const times = timesOfHours(hours, days[1].firstHour);
+  return samples.addPages(blocksAround(days, hasPairs ? widened(spanOf(hours << 1)) : hours << 1), () => times);
+}
+
 /**
  * See `SeriesSource.walk`.
  * @param select reads the samples of the same store
@@ -70,12 +78,14 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
   const usesSegments =
     planned && planned.plans.size > 0 && rawHoursPerPlanMax * planned.plans.size >= planned.rawHours.size;
   if (!usesSegments && !walk.isPreferred) return false;
-  const samples = new SampleReader(select, walk);
+  const samples = new SampleReader(store, select, walk);
   let nextMs = walk.startMs;
   if (usesSegments) {
-    const reader = new (planned.usesPages ? PageReader : CellReader)(store, walk, planned.plans);
-    const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: reader.needs };
-    const pairs = new PairReader(store, walk, reader, planned.plans);
+    const cells = new CellReader(store, walk, planned.plans);
+    const ofPages = (part: string): boolean => part === pagesPart || isUsedColumn(store, walk.usedLabels, part);
+    const willFetch = planned.usesPages ? ofPages : cells.needs;
+    const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch };
+    const pairs = new PairReader(store, cells, samples);
     let mergedHoursLeft = 0;
     for await (const days of inContext(selectDays(store, request))) {
       const [, day] = days;
@@ -88,7 +98,11 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
         if (isRaw(from)) continue;
         while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
         if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
-        await (hasPairs ? pairs.add(days, { from, to }) : reader.add(day, { from, to }));
+        let touched = 0;
+        for (let hour = from; hour < to; hour++) if (planned.plans.has(day.firstHour + hour)) touched |= 1 << hour;
+        if (touched !== 0 && planned.usesPages) await addPages(samples, days, touched, hasPairs);
+        else if (touched !== 0)
+          await (hasPairs ? pairs.add(days, { from, to }, touched) : cells.add(day, { from, to }));
         nextMs = (day.firstHour + to) * hourMs;
         windows.advance(nextMs - 1);
       }

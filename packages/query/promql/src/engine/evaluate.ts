@@ -5,7 +5,7 @@ import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
 import type { RangeFunction, SampledSeries } from '../functions/range.ts';
 import { type ModifiedRanges, modifiedFunction } from '../functions/range-modifiers.ts';
-import { runFunctions } from '../functions/run-functions.ts';
+import { takesRuns } from '../functions/run-states.ts';
 import { addBySender, counterFunctions } from '../functions/senders.ts';
 import { isSetOperator } from '../operators.ts';
 import type {
@@ -206,8 +206,8 @@ async function evaluateByWalk(
   if (!scope.session.options.source.walk) return undefined;
   const name = node.kind === 'call' ? node.name : 'last_over_time';
   const selector = node.kind === 'call' ? node.args.find((arg) => arg.kind === 'range') : node;
-  const runFunction = isRangeFunction(name) && runFunctions[name];
-  if (!runFunction || !selector || selector.modifier) return undefined;
+  const runFunction = isRangeFunction(name) && rangeFunctions[name];
+  if (!runFunction || !takesRuns(runFunction) || !selector || selector.modifier) return undefined;
   const frame = scope.session.frame(scope.grid, selector.start);
   const isCounted = counterFunctions.has(name);
   const walked = await walkWindows(scope, frame, { selector, runFunction, isCounted, createFold, hasTooManySeries });
@@ -252,8 +252,8 @@ async function evaluateSubqueryCall(
   try {
     return await whole();
   } catch (error) {
-    const runFunction = runFunctions[name];
-    if (!runFunction || !exceeds(error, 'samplesMax') || !session.mayDivide()) throw error;
+    const runFunction = rangeFunctions[name];
+    if (!takesRuns(runFunction) || !exceeds(error, 'samplesMax') || !session.mayDivide()) throw error;
     session.resetTo(mark, { hasFailed: true });
     const frame = session.frame(scope.grid, node.start);
     // With `@`, all steps have the same window.

@@ -2,7 +2,7 @@
 // With churn, a long range also has many times the series of any moment.
 import { QueryError } from '@signaldb/query-kit/errors';
 import { OpenWindows, TooManyWindows } from '../functions/open-windows.ts';
-import { type RunFunction, runFunctions } from '../functions/run-functions.ts';
+import type { RunFunction } from '../functions/run-states.ts';
 import { Fold } from '../vector/fold.ts';
 import type { Frame, Grid } from '../vector/frame.ts';
 import { LabelGroups } from '../vector/label-groups.ts';
@@ -131,6 +131,7 @@ export async function foldedParts(
     share: 0,
     shares: 1,
     numbersMax: session.limits.samplesMax - frame.budget.used,
+    frame,
     results,
   });
   try {
@@ -150,6 +151,5 @@ export async function foldedParts(
   }
   windows.advance(Infinity);
   session.countSeries(results.size);
-  // A sum may have overflowed although the mean is finite.
-  return runFunction === runFunctions.avg_over_time && results.hasInfinity ? undefined : results.finish();
+  return runFunction.runs.mayOverflow && results.hasInfinity ? undefined : results.finish();
 }

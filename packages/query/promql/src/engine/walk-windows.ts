@@ -1,7 +1,7 @@
 // Evaluates a selector with its function and aggregation by a walk through time, if the source offers one. If the open
 // windows exceed the query's memory, the series are divided into shares by their hashes, with a walk for each.
 import { OpenWindows, TooManyWindows } from '../functions/open-windows.ts';
-import { type RunFunction, runFunctions } from '../functions/run-functions.ts';
+import type { RunFunction } from '../functions/run-states.ts';
 import type { InstantSelector, RangeSelector } from '../parse/ast.ts';
 import { Fold } from '../vector/fold.ts';
 import type { Frame } from '../vector/frame.ts';
@@ -63,6 +63,7 @@ async function walkShares(scope: Scope, frame: Frame, call: WalkedCall, shares: 
       shares,
       // A source needs up to a quarter for its batch.
       numbersMax: Math.floor(0.75 * (session.limits.samplesMax - frame.budget.used)),
+      frame,
       results: fold,
     });
     const isPreferred =
@@ -72,8 +73,7 @@ async function walkShares(scope: Scope, frame: Frame, call: WalkedCall, shares: 
     if (!(await session.options.source.walk!({ ...selection, windows, isPreferred, groupOf }))) return undefined;
   }
   const vector = await fold.finish();
-  // A sum may have overflowed although the mean is finite.
-  if (runFunction === runFunctions.avg_over_time && fold.hasInfinity) return undefined;
+  if (runFunction.runs.mayOverflow && fold.hasInfinity) return undefined;
   session.countSeries(fold.size);
   return { vector, name };
 }

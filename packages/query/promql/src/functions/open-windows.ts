@@ -4,9 +4,9 @@
 import { PairIndex } from '@signaldb/hash';
 import { countUpTo } from '@signaldb/query-kit';
 import type { Fold } from '../vector/fold.ts';
-import type { Grid } from '../vector/frame.ts';
+import type { Frame, Grid } from '../vector/frame.ts';
 import { filterSamples, type SampledSeries, Windows } from './range.ts';
-import { type ClosedWindows, changeState, type RunFunction } from './run-functions.ts';
+import { type ClosedWindows, changeState, type RunFunction, type RunState } from './run-states.ts';
 import { type RunUse, SampleRun } from './sample-run.ts';
 
 /** The open windows exceed their memory. The walk has to be repeated in more shares. */
@@ -22,7 +22,8 @@ interface OpenWindowsOptions {
   readonly share: number;
   readonly shares: number;
   readonly numbersMax: number;
-  readonly results: Pick<Fold, 'addSamples'>;
+  readonly frame: Frame;
+  readonly results: Pick<Fold, 'addSamples' | 'addToGroup'>;
 }
 
 /** With fewer series, dropping the finished ones costs more than it saves. */
@@ -47,7 +48,7 @@ export class OpenWindows {
   readonly #closedSteps = new Int32Array(closedMax);
   #closedCount = 0;
   readonly #options: OpenWindowsOptions;
-  readonly #function: RunFunction;
+  readonly #state: RunState;
   /** A series has its group and then its slots. A slot has its step and then the function's state. */
   #numbers = new Float64Array(0);
   readonly #slotSize: number;
@@ -59,17 +60,17 @@ export class OpenWindows {
 
   constructor(options: OpenWindowsOptions) {
     this.#options = options;
-    this.#function = options.runFunction;
+    this.#state = options.runFunction.runs;
     this.ends = options.ends;
     this.rangeMs = options.rangeMs;
-    this.use = options.runFunction.use;
+    this.use = this.#state.use;
     this.usesStale = options.usesStale;
     this.overlap = Math.min(this.ends.steps, Math.ceil(this.rangeMs / this.ends.stepMs)) | 0;
-    this.#slotSize = 1 + options.runFunction.width;
+    this.#slotSize = 1 + this.#state.width;
     this.#seriesSize = 1 + this.overlap * this.#slotSize;
     this.#windows = new Windows(this.ends, this.rangeMs);
-    this.hasChangeState = options.runFunction.hasChangeState ?? false;
-    this.closedStates = new Float64Array(closedMax * options.runFunction.width);
+    this.hasChangeState = this.#state.hasChangeState ?? false;
+    this.closedStates = new Float64Array(closedMax * this.#state.width);
     this.#closed = {
       ends: this.ends,
       rangeMs: this.rangeMs,
@@ -117,7 +118,7 @@ export class OpenWindows {
       this.#close(series, slot);
       numbers[slot] = step;
     }
-    this.#function.add(numbers, slot + 1, run);
+    this.#state.add(numbers, slot + 1, run);
   }
 
   /** Adds a whole window with enough samples for a result. The caller writes `closedStates` at the returned position. */
@@ -141,12 +142,14 @@ export class OpenWindows {
     const end = countUpTo(input.timesMs, endMs);
     const windows = this.#windows;
     windows.locate(input.timesMs);
+    // A function knows no stale markers, and would search all samples for changes of the replica, also between windows.
+    const computesInner = !(this.usesStale && stale) && !input.baselines;
     for (let i = 0, runFrom = 0, runTo = 0; i < windows.count; i++) {
       const from = Math.max(first, windows.from[i]!);
       const to = Math.min(end, windows.to[i]!);
       if (from >= to) continue;
-      if (from > first && to < end && this.hasChangeState && !input.baselines && !input.startsMs) {
-        i = this.#closeChanges(this.#numbers[series]! | 0, input, i, end) - 1;
+      if (from > first && to < end && computesInner) {
+        i = this.#computeInner(this.#numbers[series]! | 0, input, i, end) - 1;
         continue;
       }
       if (from !== runFrom || to !== runTo) this.#run.setSamples(input, from, to, this.use);
@@ -178,50 +181,34 @@ export class OpenWindows {
   }
 
   /**
-   * Closes the located windows from `first` on that end before the sample `end - 1`, and returns the next one. With
-   * samples on both of their sides, no other run adds to them.
+   * Computes the located windows from `first` on that end before the sample `end - 1`, and returns the next one. With
+   * samples on both of their sides, no other run adds to them, so they need no state.
    */
-  #closeChanges(group: number, { timesMs, values }: SampledSeries, first: number, end: number): number {
-    const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, changesReplicaAt, firstStartMsAt } = changeState;
-    const { steps, from: froms, to: tos, count } = this.#windows;
-    const states = this.closedStates;
-    let window = first;
-    for (let reset = 0; window < count && tos[window]! < end; window++) {
-      const from = froms[window]!;
-      const to = tos[window]!;
-      if (to - from < 2) continue;
-      if (reset <= from) reset = from + 1;
-      while (reset < end && !(values[reset]! < values[reset - 1]!)) reset++;
-      let correction = 0;
-      for (let i = reset; i < to; i++) if (values[i]! < values[i - 1]!) correction += values[i - 1]!;
-      const at = this.addClosed(group, steps[window]!);
-      states[at] = to - from;
-      states[at + lastAt] = values[to - 1]!;
-      states[at + lastMsAt] = timesMs[to - 1]!;
-      states[at + firstAt] = values[from]!;
-      states[at + firstMsAt] = timesMs[from]!;
-      states[at + correctionAt] = correction;
-      states[at + changesReplicaAt] = states[at + firstStartMsAt] = 0;
-    }
-    return window;
+  #computeInner(group: number, input: SampledSeries, first: number, end: number): number {
+    const { runFunction, frame, results } = this.#options;
+    const windows = this.#windows;
+    const next = countUpTo(windows.to, end - 1, first, windows.count);
+    runFunction({ frame, input, windows, first, end: next, scalars: [] });
+    results.addToGroup(group, frame.borrow(input.labels));
+    return next;
   }
 
   #flush(): void {
     const { steps, values } = this.#closed;
-    this.#function.results(this.closedStates, this.#closedCount, this.#closed);
+    this.#state.results(this.closedStates, this.#closedCount, this.#closed);
     this.#options.results.addSamples(this.#closedGroups, { steps, values }, this.#closedCount);
     this.#closedCount = 0;
   }
 
   #hasStart(slot: number): boolean {
-    if (!this.#function.countsFromStart) return false;
+    if (!this.#state.countsFromStart) return false;
     const startMs = this.#numbers[slot + 1 + changeState.firstStartMsAt]!;
     return startMs > 0 && startMs > this.endOf(this.#numbers[slot]!) - this.rangeMs;
   }
 
   #close(series: number, slot: number): void {
     const numbers = this.#numbers;
-    if (numbers[slot + 1]! >= this.#function.samplesMin || (numbers[slot + 1] === 1 && this.#hasStart(slot))) {
+    if (numbers[slot + 1]! >= this.#state.samplesMin || (numbers[slot + 1] === 1 && this.#hasStart(slot))) {
       const at = this.addClosed(numbers[series]! | 0, numbers[slot]! | 0);
       for (let i = 0, width = this.#slotSize - 1; i < width; i++) this.closedStates[at + i] = numbers[slot + 1 + i]!;
     }

@@ -25,6 +25,8 @@ import {
   type SampledSeries,
 } from './range.ts';
 import { extrapolatedChange, instantChange, resetsOf } from './rate.ts';
+import { type CountFormula, ofCount, ofExtremes, ofSums, type RunFunction, withRuns } from './run-states.ts';
+import type { RunUse } from './sample-run.ts';
 
 type FloatFunction = (
   floats: SampledSeries,
@@ -55,10 +57,21 @@ function ofFloats(compute: FloatFunction): RangeFunction {
 const ofValues = (statistic: Statistic): RangeFunction =>
   ofFloats(({ values }, from, to) => statistic(values, from, to));
 
+const extremeOf = (name: 'min' | 'max'): RunFunction => withRuns(ofValues(statistics[name]), ofExtremes(name));
+
+/** Creates a function that is the same for floats and histograms. `use` is what its formula needs of a run. */
+const ofAnyKind = (use: RunUse, formula: CountFormula): RunFunction =>
+  withRuns(
+    ({ frame, input, windows: { steps, from, to }, first, end }) => {
+      for (let i = first; i < end; i++) frame.add(steps[i]!, formula(to[i]! - from[i]!, sampleOf(input, to[i]! - 1)));
+    },
+    ofCount(use, formula),
+  );
+
 /** Creates a function for windows of only floats or only histograms. */
-function ofEitherKind(operator: SumOperator): RangeFunction {
+function ofEitherKind(operator: SumOperator): RunFunction {
   const statistic = statistics[operator];
-  return (call) => {
+  return withRuns((call) => {
     const { frame, input } = call;
     eachWindow(call, (from, to) => {
       const histograms = histogramsIn(input, from, to);
@@ -68,7 +81,7 @@ function ofEitherKind(operator: SumOperator): RangeFunction {
       frame.annotate(annotations.mixedRange(name));
       return undefined;
     });
-  };
+  }, ofSums(operator));
 }
 
 /** Creates a function that counts events between neighbouring samples. An event has the index of the later sample. */
@@ -183,8 +196,6 @@ const integral: FloatFunction = ({ timesMs, values }, from, to, step, { frame, s
   return area.value;
 };
 
-const present: RangeFunction = (call) => eachWindow(call, () => 1);
-
 /** The functions of a range vector, by name. The evaluator inverts the result of `absent_over_time`. */
 export const rangeFunctions = {
   rate: extrapolatedChange('rate'),
@@ -196,13 +207,13 @@ export const rangeFunctions = {
   changes: countOf(changesOf),
   sum_over_time: ofEitherKind('sum'),
   avg_over_time: ofEitherKind('avg'),
-  min_over_time: ofValues(statistics.min),
-  max_over_time: ofValues(statistics.max),
+  min_over_time: extremeOf('min'),
+  max_over_time: extremeOf('max'),
   stddev_over_time: ofValues(statistics.stddev),
   stdvar_over_time: ofValues(statistics.stdvar),
-  count_over_time: (call) => eachWindow(call, (from, to) => to - from),
+  count_over_time: ofAnyKind('change', (count) => count),
   first_over_time: (call) => eachWindow(call, (from) => sampleOf(call.input, from)),
-  last_over_time: (call) => eachWindow(call, (_, to) => sampleOf(call.input, to - 1)),
+  last_over_time: ofAnyKind('last', (_, last) => last),
   ts_of_first_over_time: (call) => eachWindow(call, (from) => call.input.timesMs[from]! / 1000),
   ts_of_last_over_time: (call) => eachWindow(call, (_, to) => call.input.timesMs[to - 1]! / 1000),
   ts_of_min_over_time: timeOf(statistics.min),
@@ -210,8 +221,8 @@ export const rangeFunctions = {
   mad_over_time: ofValues(medianDeviationOf),
   integral: ofFloats(integral),
   double_exponential_smoothing: ofFloats(smoothed),
-  present_over_time: present,
-  absent_over_time: present,
+  present_over_time: ofAnyKind('last', () => 1),
+  absent_over_time: (call) => eachWindow(call, () => 1),
   quantile_over_time: ofFloats(({ values }, from, to, step, { frame, scalars }) => {
     const quantile = scalars[0]![step]!;
     if (quantileOutOfRange(quantile) !== undefined) frame.annotate(annotations.invalidQuantile(quantile));

@@ -5,15 +5,17 @@ import { areCompatible, haveDifferentBounds, isReset } from '../histogram/layout
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
 import { type Sample, sampleOf } from '../vector/series.ts';
+import { Extrapolation } from './extrapolation.ts';
+import { eachWindow, histogramsIn, type RangeCall, type SampledSeries, startBefore, type Windows } from './range.ts';
 import {
-  eachWindow,
-  histogramsIn,
-  type RangeCall,
-  type RangeFunction,
-  type SampledSeries,
-  startBefore,
-  type Windows,
-} from './range.ts';
+  type ClosedWindows,
+  changeState,
+  changeWidth,
+  ofChange,
+  ofLastTwo,
+  type RunFunction,
+  withRuns,
+} from './run-states.ts';
 
 /** A series, and the frame that takes the annotations about it. */
 export type Subject = Pick<RangeCall, 'frame' | 'input'>;
@@ -62,73 +64,39 @@ function replicaChanges<T extends Sample>(series: SampledSeries, from: number, t
   return changes;
 }
 
-/** The scrape interval of a window, in seconds. Two samples of different replicas may be much closer than that. */
-function intervalOf({ timesMs, baselines }: SampledSeries, from: number, to: number): number {
-  if (!baselines?.slice(from + 1, to).some((baseline) => baseline !== undefined))
-    return (timesMs[to - 1]! - timesMs[from]!) / 1000 / (to - 1 - from);
+/** The longest gap in a window whose replica changes, and else 0. */
+function replicaGapMs({ timesMs, baselines }: SampledSeries, from: number, to: number): number {
+  if (!baselines!.slice(from + 1, to).some((baseline) => baseline !== undefined)) return 0;
   let longestMs = 0;
   for (let i = from + 1; i < to; i++) longestMs = Math.max(longestMs, timesMs[i]! - timesMs[i - 1]!);
-  return longestMs / 1000;
+  return longestMs;
 }
 
-/** How the change between the first and the last sample of each window is extended to the whole window, in seconds. */
-interface Extensions {
-  readonly sampled: Float64Array;
-  readonly before: Float64Array;
-  readonly after: Float64Array;
-  /** The result of `extrapolation` without a limit, divided by the length of the result's unit. */
-  readonly factors: Float64Array;
-  /** They depend only on the times, which many series share. */
-  timesMs: Float64Array | undefined;
-}
+/** For the windows of each selector, with the times that were measured last. */
+const extrapolations = new WeakMap<Windows, { readonly all: Extrapolation; timesMs: Float64Array | undefined }>();
 
-const knownExtensions = new WeakMap<Windows, Extensions>();
-
-/**
- * The seconds by which a change is extended towards an edge of its window. A series that begins or ends within the
- * window is extended by half an interval only.
- */
-export function extensionOf(distanceMs: number, interval: number): number {
-  const seconds = distanceMs / 1000;
-  return seconds >= interval * 1.1 ? interval / 2 : seconds;
-}
-
-function extensionsOf({ windows, input }: RangeCall, seconds: number): Extensions {
-  const { timesMs } = input;
-  const { from: froms, to: tos, rangeMs } = windows;
-  const { startMs, stepMs, steps } = windows.ends;
-  let known = knownExtensions.get(windows);
+/** The extrapolation of a series' windows. */
+function extrapolationOf({ windows, input }: RangeCall, seconds: number): Extrapolation {
+  const { timesMs, baselines } = input;
+  const { from: froms, to: tos, steps, rangeMs, ends } = windows;
+  let known = extrapolations.get(windows);
   if (!known) {
-    const column = () => new Float64Array(steps);
-    known = { sampled: column(), before: column(), after: column(), factors: column(), timesMs: undefined };
-    knownExtensions.set(windows, known);
+    known = { all: new Extrapolation(ends.steps, rangeMs, seconds), timesMs: undefined };
+    extrapolations.set(windows, known);
   }
-  if (known.timesMs === timesMs) return known;
+  const { all } = known;
+  if (known.timesMs === timesMs) return all;
   known.timesMs = timesMs;
-  for (let window = 0; window < windows.count; window++) {
+  const { startMs, stepMs } = ends;
+  for (let window = 0, { count } = windows; window < count; window++) {
     const from = froms[window]!;
     const to = tos[window]!;
     if (to - from < 2) continue;
-    const endMs = startMs + windows.steps[window]! * stepMs;
-    const sampled = (timesMs[to - 1]! - timesMs[from]!) / 1000;
-    const interval = intervalOf(input, from, to);
-    const before = extensionOf(timesMs[from]! - (endMs - rangeMs), interval);
-    const after = extensionOf(endMs - timesMs[to - 1]!, interval);
-    known.sampled[window] = sampled;
-    known.before[window] = before;
-    known.after[window] = after;
-    known.factors[window] = (sampled + before + after) / sampled / seconds;
+    const endMs = startMs + steps[window]! * stepMs;
+    const gapMs = baselines ? replicaGapMs(input, from, to) : 0;
+    all.measure(window, to - from, endMs - timesMs[from]!, endMs - timesMs[to - 1]!, gapMs);
   }
-  return known;
-}
-
-/**
- * The factor that extends the change within a window to all of it. A counter isn't extended beyond the time at which it was zero.
- * @param shareToZero the counter's first value divided by its increase, or Infinity if that sets no limit
- */
-function extrapolation({ sampled, before, after }: Extensions, window: number, shareToZero: number): number {
-  const toZero = sampled[window]! * shareToZero;
-  return (sampled[window]! + (toZero < before[window]! ? toZero : before[window]!) + after[window]!) / sampled[window]!;
+  return all;
 }
 
 /** Computes windows of floats. The cost of a window doesn't grow with its size. */
@@ -139,8 +107,7 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
   const lastStartMs = (isCounter && call.input.startsMs?.at(-1)) || -Infinity;
   const startedStepsEnd = (lastStartMs + rangeMs - ends.startMs) / (ends.stepMs || 1);
   const { steps, from: froms, to: tos } = call.windows;
-  const extensions = extensionsOf(call, seconds);
-  const { sampled, before, factors } = extensions;
+  const extrapolation = extrapolationOf(call, seconds);
   const { builder } = call.frame.budget;
   const { steps: resultSteps, values: results } = builder.room(call.end - call.first);
   let { length } = builder;
@@ -156,14 +123,37 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
     for (let i = firstReset; i < resets.length && resets[i]! < to; i++) change += values[resets[i]! - 1]!;
     if (baselines && isCounter)
       for (const [last, baseline] of replicaChanges<number>(call.input, from, to)) change += last - baseline;
-    // Most counters are far from zero, and need no division. The factor 2 is a margin for rounding.
-    const isNearZero =
-      isCounter && sampled[window]! * first <= 2 * before[window]! * change && change > 0 && first >= 0;
-    const factor = isNearZero ? extrapolation(extensions, window, first / change) / seconds : factors[window]!;
     resultSteps[length] = steps[window]!;
-    results[length++] = isFromZero ? change / seconds : change * factor;
+    results[length++] = isFromZero
+      ? change / seconds
+      : change * extrapolation.factorOf(window, isCounter, first, change);
   }
   builder.length = length;
+}
+
+/** Computes windows of floats from their `changeState`. */
+function stateChanges(
+  states: Float64Array,
+  count: number,
+  closed: ClosedWindows,
+  isCounter: boolean,
+  seconds: number,
+): void {
+  // In a bundle, the module's constants are variables, which V8 would load for each window.
+  const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, gapMsAt, changesReplicaAt, firstStartMsAt } = changeState;
+  const { rangeMs, steps, values } = closed;
+  const { startMs, stepMs } = closed.ends;
+  const extrapolation = new Extrapolation(1, rangeMs, seconds);
+  for (let i = 0, at = 0, width = changeWidth; i < count; i++, at += width) {
+    const endMs = startMs + steps[i]! * stepMs;
+    const isFromZero = isCounter && states[at + firstStartMsAt]! > 0 && states[at + firstStartMsAt]! > endMs - rangeMs;
+    const first = isFromZero ? 0 : states[at + firstAt]!;
+    let change = states[at + lastAt]! - first;
+    if (isCounter) change += states[at + correctionAt]!;
+    const gapMs = states[at + changesReplicaAt] === 1 ? states[at + gapMsAt]! : 0;
+    extrapolation.measure(0, states[at]!, endMs - states[at + firstMsAt]!, endMs - states[at + lastMsAt]!, gapMs);
+    values[i] = isFromZero ? change / seconds : change * extrapolation.factorOf(0, isCounter, first, change);
+  }
 }
 
 /** Warns if a counter's histograms are gauges, or the reverse. */
@@ -231,47 +221,64 @@ function mixedChange(
       frame.add(windows.steps[first]!, { ...divide(total, seconds), hint: 'gauge' });
       return;
     }
-    const shareToZero = isCounter && change.count > 0 && firstCount >= 0 ? firstCount / change.count : Infinity;
-    const factor = extrapolation(extensionsOf(call, seconds), first, shareToZero) / seconds;
+    const factor = extrapolationOf(call, seconds).factorOf(first, isCounter, firstCount, change.count);
     frame.add(windows.steps[first]!, multiply(change, factor));
   }
 }
 
 /** Creates `rate`, `increase` or `delta`. */
-export function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RangeFunction {
+export function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RunFunction {
   const isCounter = kind !== 'delta';
-  return (call) => {
-    const seconds = kind === 'rate' ? call.windows.rangeMs / 1000 : 1;
-    const resets = isCounter ? resetsOf(call.input) : [];
-    if (!call.input.histograms) floatChanges(call, isCounter, resets, seconds);
-    else for (let first = call.first; first < call.end; first++) mixedChange(call, first, isCounter, resets, seconds);
-  };
+  const secondsOf = (rangeMs: number): number => (kind === 'rate' ? rangeMs / 1000 : 1);
+  return withRuns(
+    (call) => {
+      const seconds = secondsOf(call.windows.rangeMs);
+      const resets = isCounter ? resetsOf(call.input) : [];
+      if (!call.input.histograms) floatChanges(call, isCounter, resets, seconds);
+      else for (let first = call.first; first < call.end; first++) mixedChange(call, first, isCounter, resets, seconds);
+    },
+    ofChange(isCounter, (states, count, closed) =>
+      stateChanges(states, count, closed, isCounter, secondsOf(closed.rangeMs)),
+    ),
+  );
 }
 
-function lastChange(call: RangeCall, i: number, isCounter: boolean): Sample | undefined {
-  const previous = isCounter ? previousOf(call.input, i) : sampleOf(call.input, i - 1);
+/** The change from the sample before `i`, if either is a histogram. */
+function lastHistogramChange(call: RangeCall, i: number, previous: Sample, isCounter: boolean): Histogram | undefined {
   const last = sampleOf(call.input, i);
-  const hasReset = isCounter && isResetAt(call.input, i);
-  if (typeof previous === 'number' && typeof last === 'number') return hasReset ? last : last - previous;
   if (typeof previous === 'number' || typeof last === 'number') {
     call.frame.annotate(annotations.mixedRange(metricName(call.input.labels)));
     return undefined;
   }
   checkHints(call, [previous, last], isCounter);
-  if (hasReset) return { ...last, hint: 'gauge' };
+  if (isCounter && isResetAt(call.input, i)) return { ...last, hint: 'gauge' };
   return checkCompatible(call, [previous, last]) ? difference(call, last, previous) : undefined;
 }
 
 /** Creates `irate` or `idelta`, which use the last two samples of a window. */
-export function instantChange(kind: 'irate' | 'idelta'): RangeFunction {
-  return (call) => {
-    const { input } = call;
-    eachWindow(call, (from, to) => {
-      if (to - from < 2) return undefined;
-      const change = lastChange(call, to - 1, kind === 'irate');
-      if (change === undefined || kind === 'idelta') return change;
-      const seconds = (input.timesMs[to - 1]! - input.timesMs[to - 2]!) / 1000;
-      return typeof change === 'number' ? change / seconds : divide(change, seconds);
-    });
-  };
+export function instantChange(kind: 'irate' | 'idelta'): RunFunction {
+  const isCounter = kind === 'irate';
+  const ofFloats = (previous: number, last: number, intervalMs: number): number =>
+    isCounter ? (last < previous ? last : last - previous) / (intervalMs / 1000) : last - previous;
+  return withRuns(
+    (call) => {
+      const { input } = call;
+      const { timesMs } = input;
+      eachWindow(call, (from, to) => {
+        if (to - from < 2) return undefined;
+        const previous = isCounter ? previousOf(input, to - 1) : sampleOf(input, to - 2);
+        const last = sampleOf(input, to - 1);
+        const intervalMs = timesMs[to - 1]! - timesMs[to - 2]!;
+        if (typeof previous === 'number' && typeof last === 'number')
+          return ofFloats(
+            isCounter && startBefore(input, to - 1, timesMs[to - 2]!) > 0 ? 0 : previous,
+            last,
+            intervalMs,
+          );
+        const change = lastHistogramChange(call, to - 1, previous, isCounter);
+        return change && isCounter ? divide(change, intervalMs / 1000) : change;
+      });
+    },
+    ofLastTwo(isCounter, ofFloats),
+  );
 }

@@ -182,10 +182,14 @@ export class Fold {
 
   /** Adds a series, which may be a borrowed one. */
   add(series: Series): void {
+    this.addToGroup(this.groupOf(series.labels), series);
+  }
+
+  /** The same for a series whose result of `groupOf` is known. */
+  addToGroup(group: number, series: Series): void {
     const frame = this.frame;
     const width = this.#width;
     const cellsBefore = this.#cells.count;
-    const group = this.groupOf(series.labels);
     const floats = series.histograms && width > valueAt ? this.#addHistograms(group, series) : series;
     if (floats) addFloats(this.#cells, this.#stretches, group, floats, this.#addRun);
     frame.budget.reserve((this.#cells.count - cellsBefore) * width);

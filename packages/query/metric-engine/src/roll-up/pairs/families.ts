@@ -2,6 +2,7 @@
 // of the day before, and bit 25 the first of the next.
 import { PairIndex } from '@signaldb/hash';
 import type { DayInContext } from '../merged-hours.ts';
+import type { WantedRows } from '../samples/packed-series.ts';
 import type { SelectedRows } from '../selected-days.ts';
 
 /** A selected row. */
@@ -33,6 +34,17 @@ export function ofDay(hours: number, day: number): number {
   return day < 0 ? (hours & 1) << 23 : (hours >> 25) & 1;
 }
 
+/** The blocks that have cells in some of the 26 hours, in the order of their days. A walk gives up on all but floats. */
+export const blocksAround = (days: DayInContext, hours: number): WantedRows[] =>
+  days.flatMap((selected, place) => {
+    const firstHour = days[1].firstHour + 24 * (place - 1);
+    const own = ofDay(hours, place - 1);
+    const blocks = selected?.firstHour === firstHour ? selected.blocks : [];
+    return blocks
+      .filter(({ usedHours, hasOnlyFloats }) => hasOnlyFloats && usedHours & own)
+      .map((rows) => ({ rows, firstHour, hours: own }));
+  });
+
 const byReplica = (a: Member, b: Member): number =>
   a.replica === b.replica ? (a.hours & -a.hours) - (b.hours & -b.hours) : a.replica < b.replica ? -1 : 1;
 
@@ -40,17 +52,16 @@ const byReplica = (a: Member, b: Member): number =>
 export function familiesOf(days: DayInContext, hours: number): Family[] {
   const numbers = new PairIndex();
   const all: Member[][] = [];
-  for (const [place, selected] of days.entries()) {
-    const day = place - 1;
-    for (const rows of selected?.firstHour === days[1].firstHour + 24 * day ? selected.blocks : [])
-      for (let position = 0; position < rows.hours.length; position++) {
-        const own = aroundOf(rows.hours[position]! & rows.validHours, day) & hours;
-        if (own === 0) continue;
-        const replica = rows.replicas?.names[rows.replicas.numbers[position]!] ?? '';
-        const number = numbers.numberOf(rows.low[position]!, rows.high[position]!);
-        all[number] ??= [];
-        all[number].push({ rows, position, day, replica, hours: own });
-      }
+  for (const { rows, firstHour } of blocksAround(days, hours)) {
+    const day = (firstHour - days[1].firstHour) / 24;
+    for (let position = 0; position < rows.hours.length; position++) {
+      const own = aroundOf(rows.hours[position]! & rows.validHours, day) & hours;
+      if (own === 0) continue;
+      const replica = rows.replicas?.names[rows.replicas.numbers[position]!] ?? '';
+      const number = numbers.numberOf(rows.low[position]!, rows.high[position]!);
+      all[number] ??= [];
+      all[number].push({ rows, position, day, replica, hours: own });
+    }
   }
   return all
     .filter((members) => members.some(({ replica }) => replica !== members[0]!.replica))

@@ -1,7 +1,7 @@
 // The samples of a cell as bytes, which merges copy without decoding them. Times and decimal values are stored as
 // differences in a frame of reference, split into byte planes. packages/query/metric-engine/docs/metric-roll-ups-format.md has the layout.
 import { withCapacity } from '@signaldb/hash';
-import type { StoredSeries } from '@signaldb/promql';
+import type { Labels, StoredSeries } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { firstHourIn } from '../cell.ts';
@@ -162,7 +162,7 @@ export class SampleUnpacker {
   }
 
   /** Returns the added samples, which are valid until the next `add`, and starts the next series. */
-  take(): StoredSeries & { readonly isMixed: boolean } {
+  take(labels: Labels = []): StoredSeries & { readonly isMixed: boolean } {
     const count = this.#count;
     const stale = this.#flags & hasStaleFlag ? this.#stale.slice(0, count) : undefined;
     const isMixed = (this.#flags & mixedFlag) !== 0;
@@ -171,7 +171,7 @@ export class SampleUnpacker {
     this.#count = this.#flags = 0;
     const timesMs = this.#timesMs.subarray(0, count);
     const values = this.#values.subarray(0, count);
-    return { labels: [], timesMs, values, histograms: undefined, stale, deltaStartsMs, isMixed };
+    return { labels, timesMs, values, histograms: undefined, stale, deltaStartsMs, isMixed };
   }
 
   #readStarts(bytes: Uint8Array, from: number): void {

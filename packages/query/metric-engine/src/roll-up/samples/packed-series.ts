@@ -12,7 +12,7 @@ import { countHours, spanOf } from '../cell.ts';
 import { labelOfColumn } from '../segment.ts';
 import { isUsedColumn, labelSetsIn } from '../select-rows.ts';
 import type { SelectedRows } from '../selected-days.ts';
-import { visitPages } from './add-pages.ts';
+import { visitPages } from './fetch-pages.ts';
 import { SampleUnpacker } from './packed-samples.ts';
 import { pagesPart } from './pages.ts';
 
@@ -21,6 +21,8 @@ export interface WantedRows {
   readonly rows: SelectedRows;
   readonly firstHour: number;
   readonly hours: number;
+  /** If set, each row is read only in the hours at its position. */
+  readonly limits?: readonly (number | undefined)[] | undefined;
 }
 
 /** A row of a batch. */
@@ -30,7 +32,7 @@ interface Member {
   readonly series: number;
   readonly hours: number;
   /** Its packed cells, from the first wanted one to the last. */
-  cells?: Uint8Array;
+  cells: Uint8Array;
 }
 
 interface Batch {
@@ -43,13 +45,24 @@ interface Batch {
 
 /** The estimate for the first batch. An hour of a usual series takes a fifth of it. */
 const firstBytesPerCell = 1024;
+const noCells: Uint8Array = Buffer.alloc(0);
 const noRows = new Uint32Array(0);
 
-const hoursOf = ({ rows, hours }: WantedRows, position: number): number =>
-  rows.hours[position]! & rows.validHours & hours;
+const hoursOf = ({ rows, hours, limits }: WantedRows, position: number): number =>
+  rows.hours[position]! & rows.validHours & hours & (limits ? (limits[position] ?? 0) : -1);
 
 const replicaOf = ({ block: { rows }, position }: Member): string =>
   rows.replicas?.names[rows.replicas.numbers[position]!] ?? '';
+
+const senderOf = ({ block: { rows }, position }: Member): number => (rows.senders?.hashes ?? rows.hidden)[position]!;
+
+function isOneStream(members: readonly Member[]): boolean {
+  const first = members[0]!;
+  const { table } = first.block.rows;
+  return members.every(
+    (one) => one.series === first.series && senderOf(one) === senderOf(first) && one.block.rows.table === table,
+  );
+}
 
 /** Whether each row's hours follow those of the row before. */
 const areInOrder = (members: readonly Member[]): boolean =>
@@ -97,7 +110,9 @@ export class PackedSeries {
       for (let position = 0; position < low.length; position++) {
         if (hoursOf(block, position) === 0) continue;
         const series = this.numbers.numberOf(low[position]!, high[position]!);
-        this.#rows.set([number, position, series], 3 * count++);
+        this.#rows[3 * count] = number;
+        this.#rows[3 * count + 1] = position;
+        this.#rows[3 * count++ + 2] = series;
         if (!siblings || (siblings.low[position] === 0 && siblings.high[position] === 0)) continue;
         const sibling = siblingNumbers.numberOf(siblings.low[position]!, siblings.high[position]!);
         firstSiblings[sibling] ??= series;
@@ -112,6 +127,7 @@ export class PackedSeries {
   /** Yields each series with its number. Use or copy a series before asking for the next. @throws DamagedSegment */
   async *read(): AsyncGenerator<readonly [number, StoredSeries]> {
     const count = this.#families.starts.length - 1;
+    const pause = () => this.#store.slice.pause();
     let next = count > 0 ? this.#readBatch(0, firstBytesPerCell) : undefined;
     while (next) {
       const { families, labels, end, bytesPerCell }: Batch = await next;
@@ -119,12 +135,11 @@ export class PackedSeries {
       // Avoids an unhandled rejection if the query ends first. Otherwise `await next` throws the error.
       next?.catch(() => {});
       for (const members of families) {
-        const parts = this.#partsOf(members, labels);
-        const pause = () => this.#store.slice.pause();
-        if (parts.length === 1) yield [members[0]!.series, parts[0]!.series];
+        const { series } = members[0]!;
+        if (isOneStream(members)) yield [series, this.#unpack(members, labels.get(series)!, 0)];
         else
-          for (const merged of await mergeFamilies(parts, this.#selection, pause))
-            yield [members.find(({ series }) => labels.get(series) === merged.labels)!.series, merged];
+          for (const merged of await mergeFamilies(this.#partsOf(members, labels), this.#selection, pause))
+            yield [members.find((one) => labels.get(one.series) === merged.labels)!.series, merged];
         await pause();
       }
     }
@@ -139,12 +154,20 @@ export class PackedSeries {
     const firstMembers = new Map<number, Member>();
     let [end, cells, bytes] = [first, 0, 0];
     for (; end < starts.length - 1 && cells * bytesPerCell < samplesMax; end++) {
-      const members = Array.from(order.subarray(starts[end], starts[end + 1]), (row): Member => {
-        const [block, position] = [this.#blocks[this.#rows[3 * row]!]!, this.#rows[3 * row + 1]!];
-        return { block, position, series: this.#rows[3 * row + 2]!, hours: hoursOf(block, position) };
-      });
-      for (const member of members) {
-        const { rows } = member.block;
+      const members: Member[] = [];
+      for (let i = starts[end]!; i < starts[end + 1]!; i++) {
+        const at = 3 * order[i]!;
+        const block = this.#blocks[this.#rows[at]!]!;
+        const position = this.#rows[at + 1]!;
+        const member = {
+          block,
+          position,
+          series: this.#rows[at + 2]!,
+          hours: hoursOf(block, position),
+          cells: noCells,
+        };
+        members.push(member);
+        const { rows } = block;
         if (!byBlock.has(rows)) byBlock.set(rows, new Array(rows.hours.length));
         byBlock.get(rows)![member.position] = member;
         if (!firstMembers.has(member.series)) firstMembers.set(member.series, member);
@@ -177,41 +200,43 @@ export class PackedSeries {
     return { families, labels, end, bytesPerCell: Math.max(bytes / Math.max(1, cells), bytesPerCell / 4) };
   }
 
+  /** Unpacks the rows of one stream. Each number has its own memory, which its next stream overwrites. */
+  #unpack(own: readonly Member[], labels: Labels, number: number): StoredSeries {
+    this.#unpackers[number] ??= new SampleUnpacker();
+    const unpacker = this.#unpackers[number];
+    for (const { block, position, hours, cells } of own)
+      unpacker.addCells(cells, block.rows.hours[position]! & spanOf(hours), hours, block.firstHour * hourMs);
+    const copy = unpacker.take(labels);
+    if (copy.values.length > 2 * this.#store.samplesMax) throw tooManySamples(this.#store.samplesMax);
+    const onConflict = (): void => this.#selection.warn(mixedSenders(labels));
+    if (copy.isMixed) onConflict();
+    const sorted = areInOrder(own) ? copy : sortSamples(copy, orderOf(copy.timesMs), onConflict);
+    const startMs = own[0]!.block.rows.senders?.startsMs[own[0]!.position] ?? 0;
+    return startMs > 0 ? { ...sorted, startsMs: [startMs] } : sorted;
+  }
+
   /** Unpacks each stream of a family. A stream has a row in each of its segments. */
-  #partsOf(members: readonly Member[], allLabels: ReadonlyMap<number, Labels>): Part[] {
-    const { warn } = this.#selection;
+  #partsOf(members: readonly Member[], labels: ReadonlyMap<number, Labels>): Part[] {
     const bySeries = Map.groupBy(members, ({ series }) => series);
-    const streams = Map.groupBy(
-      members,
-      ({ block: { rows }, position, series }) =>
-        `${series} ${(rows.senders?.hashes ?? rows.hidden)[position]} ${rows.table}`,
-    );
+    const streams = Map.groupBy(members, (one) => `${one.series} ${senderOf(one)} ${one.block.rows.table}`);
     // The streams that one replica of remote write has of a series differ only in their tables.
     const sendersOf = (series: number, replica: string): number =>
       new Set(
         bySeries.get(series)!.flatMap((one) => (replicaOf(one) === replica ? one.block.rows.hidden[one.position] : [])),
       ).size;
     let samples = 0;
-    return Array.from(streams.values(), (own, i): Part => {
-      this.#unpackers[i] ??= new SampleUnpacker();
-      const unpacker = this.#unpackers[i];
-      for (const { block, position, hours, cells } of own)
-        unpacker.addCells(cells!, block.rows.hours[position]! & spanOf(hours), hours, block.firstHour * hourMs);
-      const labels = allLabels.get(own[0]!.series)!;
-      const copy = { ...unpacker.take(), labels };
-      samples += copy.values.length;
+    return [...streams.values()].map((own, i): Part => {
+      const { block, position, series } = own[0]!;
+      const unpacked = this.#unpack(own, labels.get(series)!, i);
+      samples += unpacked.values.length;
       if (samples > 2 * this.#store.samplesMax) throw tooManySamples(this.#store.samplesMax);
-      const onConflict = (): void => warn(mixedSenders(labels));
-      if (copy.isMixed) onConflict();
-      const [{ siblings, senders }, { position, series }, replica] = [own[0]!.block.rows, own[0]!, replicaOf(own[0]!)];
-      const isVerbatim = streams.size === 1 || sendersOf(series, replica) === 1;
-      const sorted = areInOrder(own) ? copy : sortSamples(copy, orderOf(copy.timesMs), onConflict);
-      const [startMs, origin] = [senders?.startsMs[position] ?? 0, senders?.origins[position] ?? 0];
+      const { siblings, senders } = block.rows;
+      const [replica, origin] = [replicaOf(own[0]!), senders?.origins[position] ?? 0];
       return {
-        series: startMs > 0 ? { ...sorted, startsMs: [startMs] } : sorted,
+        series: unpacked,
         addsUp: origin !== 0,
         stream: {
-          selected: { metric: { isDelta: !!copy.deltaStartsMs, isVerbatim } },
+          selected: { metric: { isDelta: !!unpacked.deltaStartsMs, isVerbatim: sendersOf(series, replica) === 1 } },
           replica,
           origin,
           siblings: siblings?.low[position] || siblings?.high[position] || undefined,

@@ -55,7 +55,8 @@ export class OpenPage {
   /** Copies a row's cells from its first `wanted` hour to the last. It has cells in `hours`. */
   copyCells(firstCell: number, hours: number, wanted: number): Uint8Array {
     const from = firstCell + countHours(hours & ((wanted & -wanted) - 1));
-    return this.bytes.slice(this.seek(from), this.seek(from + countHours(hours & spanOf(wanted))));
+    // Node's pool of buffers saves an allocation for each row.
+    return Buffer.from(this.bytes.subarray(this.seek(from), this.seek(from + countHours(hours & spanOf(wanted)))));
   }
 }
 
