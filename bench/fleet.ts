@@ -10,11 +10,9 @@ import { Alternation } from './fleet/alternation.ts';
 import { intervalMs, seriesPerPod } from './fleet/cluster.ts';
 import { measureLogs } from './fleet/logs/measure.ts';
 import { type Measurement, measure, type Plan } from './fleet/measure.ts';
-import { type ProtocolName, protocols } from './fleet/protocols.ts';
 import { peer, processCluster, runningServer, type StartStore, singleProcess } from './fleet/stores.ts';
 import type { StreamOptions } from './fleet/stream.ts';
 import {
-  printAgainstSingle,
   printAgainstVersion,
   printComparison,
   printIngest,
@@ -36,36 +34,15 @@ export async function main(args: string[]): Promise<void> {
   const shape = shapeOf(flags);
   const plan = planOf(flags);
   const stores = storesOf(flags);
-  const fileOf = (dir: string, id: string, protocol = shape.protocol) =>
-    join(userPath(dir), `${id}-${shape.pods}-pods-${shape.rounds}-rounds-${protocol}.json`);
-  const saved: Measurement[] = [];
-  for (const id of peerNames) {
-    if (!flags.load || flags[id]) continue;
-    if (existsSync(fileOf(flags.load, id))) saved.push(JSON.parse(await readFile(fileOf(flags.load, id), 'utf8')));
-    else console.error(`There is no ${fileOf(flags.load, id)}, so ${titleOf(id)} is left out.`);
-  }
-  const singleFile = flags.load && flags.signaldb && fileOf(flags.load, 'signaldb', 'remote-write');
-  const single: Measurement | undefined =
-    singleFile && existsSync(singleFile) ? JSON.parse(await readFile(singleFile, 'utf8')) : undefined;
-  const measured: Measurement[] = [];
-  for (const together of stores) {
-    const measurements = await runTogether(together, flags, plan);
-    measured.push(...measurements);
-    if (!flags.save) continue;
-    await mkdir(userPath(flags.save), { recursive: true });
-    await writeFile(fileOf(flags.save, together[0]!.id), JSON.stringify(measurements[0]));
-  }
-  const all = [...measured, ...saved];
-  if (all.length === 0) throw flagError('there is no store to run or to load');
+  if (stores.length === 0) throw flagError('there is no store to run');
+  const all: Measurement[] = [];
+  for (const together of stores) all.push(...(await runTogether(together, flags, plan)));
   const seconds = (shape.rounds * intervalMs) / 1000;
-  console.log(
-    `\n${figure(shape.pods * seriesPerPod)} series for ${seconds / 60} minutes by ${shape.protocol}; ${hardware()}.`,
-  );
+  console.log(`\n${figure(shape.pods * seriesPerPod)} series for ${seconds / 60} minutes; ${hardware()}.`);
   printIngest(all, seconds);
   printQueries(all);
   if (!printComparison(all)) process.exitCode = 1;
   if (flags.signaldb && flags.against && !printAgainstVersion(all[0]!, all[1]!)) process.exitCode = 1;
-  if (single && !printAgainstSingle(all[0]!, single, shape.protocol === 'remote-write')) process.exitCode = 1;
   const warm = warmOf(all);
   if (!plan.warm || warm.length === 0) return;
   console.log(`\nWarm: new queries after ${figure(plan.warm.queries)} others, during ingest and across an hour's end.`);
@@ -81,7 +58,6 @@ function flagsOf(args: string[]) {
     // The stream
     series: text,
     minutes: text,
-    protocol: { type: 'string', default: 'remote-write' },
     connections: text,
     senders: text,
     fast: option,
@@ -113,8 +89,6 @@ function flagsOf(args: string[]) {
     'victoria-metrics': text,
     // What is kept
     dir: text,
-    save: text,
-    load: text,
   } as const;
   return parseArgs({ args, options, allowNegative: true }).values;
 }
@@ -123,7 +97,7 @@ type Flags = ReturnType<typeof flagsOf>;
 type Shape = Omit<StreamOptions, 'endMs'>;
 
 interface NamedStore {
-  /** For the names of files. */
+  /** The name of its directory. */
   readonly id: string;
   readonly name: string;
   readonly start: StartStore;
@@ -139,12 +113,9 @@ function integerOf(flags: Flags, flag: keyof Flags, fallback: number, min = 1): 
 }
 
 function shapeOf(flags: Flags): Shape {
-  if (!Object.hasOwn(protocols, flags.protocol))
-    throw flagError(`--protocol must be one of ${Object.keys(protocols).join(', ')}, not "${flags.protocol}"`);
   return {
     pods: Math.ceil(integerOf(flags, 'series', flags.day ? 100_000 : 1_000_000) / seriesPerPod),
     rounds: (integerOf(flags, 'minutes', flags.day ? 24 * 60 : 10) * minuteMs) / intervalMs,
-    protocol: flags.protocol as ProtocolName,
   };
 }
 
@@ -247,7 +218,7 @@ async function run(
     ? JSON.parse(await readFile(streamFile, 'utf8'))
     : undefined;
   const isUsable = stored
-    ? stored.pods === shape.pods && stored.rounds === shape.rounds && stored.protocol === shape.protocol
+    ? stored.pods === shape.pods && stored.rounds === shape.rounds
     : (await readdir(dataDir)).length === 0;
   if (!isUsable) throw flagError(`${dir} has another stream or an incomplete one; delete it, or choose another --dir`);
   const stream = stored ?? { ...shape, endMs: timeline.endMs };

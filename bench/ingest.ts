@@ -1,16 +1,18 @@
 // `npm run bench ingest [-- --spans 1000000 --concurrency 32 --checkout DIR]`: a second process sends OTLP over gRPC to the
 // single process, and then the same requests to that of another installed checkout. Measures until the spans are committed.
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { committed, folderBytes, type SystemOptions, startSystem } from './kit/system.ts';
 import { type LoadReport, startLoad } from './load.ts';
 import type { LoadOptions } from './load-process.ts';
 import { type CpuUsage, cpuOf, peakMemoryOf, untilIdle } from './process-usage.ts';
+import { programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
-import { checkoutOf, startSignaldb } from './subjects/signaldb.ts';
-import type { StartSubject, Subject } from './subjects/subject.ts';
+import { waitFor } from './subjects/wait-for.ts';
 
 const spansPerRequest = 500;
 
-type Load = Omit<LoadOptions, 'url'> & { readonly requests: number };
+type Load = Omit<LoadOptions, 'url'>;
 
 interface Result {
   readonly name: string;
@@ -42,38 +44,38 @@ export async function main(args: string[]): Promise<void> {
     startTimeMs: Date.now() - 300_000,
   };
   const nodeFlags = values.profile ? ['--cpu-prof', '--cpu-prof-dir=.'] : [];
-  const results: Result[] = [];
-  for (const start of [() => startSignaldb({ nodeFlags }), ...checkoutOf(values.checkout)]) {
-    results.push(await measure(start, load));
-  }
+  const results = [await measure({ nodeFlags }, load)];
+  if (values.checkout) results.push(await measure({ checkout: programAt(values.checkout) }, load));
   print(results, load);
 }
 
-async function measure(start: StartSubject, load: Load): Promise<Result> {
-  const subject = await start();
+async function measure(options: SystemOptions, load: Load): Promise<Result> {
+  const name = options.checkout ?? 'SignalDB';
+  const system = await startSystem(options);
   try {
     const spans = load.requests * spansPerRequest;
-    const sender = await startLoad({ ...load, url: subject.otlpGrpcUrl });
-    console.error(`sending ${spans} spans to ${subject.name} …`);
-    const before = cpuOf(subject.pid);
+    const sender = await startLoad({ ...load, url: system.otlpGrpcUrl });
+    console.error(`sending ${spans} spans to ${name} …`);
+    const before = cpuOf(system.pid);
     const began = performance.now();
     const report = await sender.run();
-    if (report.refused > 0) throw new Error(`${subject.name} rejected ${report.refused} requests: lower --concurrency`);
-    const storedBytes = await subject.stored(spans);
+    if (report.refused > 0) throw new Error(`${name} rejected ${report.refused} requests: lower --concurrency`);
+    await waitFor(`the commit of ${spans} spans`, async () => (await committed(system, 'traces')).rows >= spans);
+    const storedBytes = await folderBytes(join(system.dir, 'warehouse'));
     const seconds = (performance.now() - began) / 1000;
-    const cpu = difference(before, cpuOf(subject.pid));
-    const peakBytes = peakMemoryOf(subject.pid);
-    await untilIdle(subject, 3000);
-    const maintainedCpu = difference(before, cpuOf(subject.pid));
-    await expectSpans(subject, spans);
-    return { name: subject.name, report, seconds, cpu, maintainedCpu, storedBytes, peakBytes };
+    const cpu = difference(before, cpuOf(system.pid));
+    const peakBytes = peakMemoryOf(system.pid);
+    await untilIdle(system, 3000);
+    const maintainedCpu = difference(before, cpuOf(system.pid));
+    await expectSpans(name, system.tempoUrl, spans);
+    return { name, report, seconds, cpu, maintainedCpu, storedBytes, peakBytes };
   } finally {
-    await subject.stop();
+    await system.stop();
   }
 }
 
 /** A system that drops spans would look faster than it is. */
-async function expectSpans({ name, tempoUrl }: Subject, spans: number): Promise<void> {
+async function expectSpans(name: string, tempoUrl: string, spans: number): Promise<void> {
   const now = Math.floor(Date.now() / 1000);
   const query = new URLSearchParams({ q: '{} | count_over_time()', start: `${now - 3000}`, end: `${now + 600}` });
   const response = await fetch(`${tempoUrl}/api/metrics/query?${query}`);

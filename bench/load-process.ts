@@ -1,29 +1,21 @@
 // Sends the load from its own process. Takes its options as JSON in the first argument, and prints its report as JSON.
-// Without a number of requests, it sends until it is stopped.
 import { sendAll } from './kit/grpc-sender.ts';
 import { makeTraceRequests } from './spans.ts';
 
 /** The options of the load process. */
 export interface LoadOptions {
   readonly url: string;
-  readonly requests?: number;
+  readonly requests: number;
   readonly spansPerRequest: number;
   readonly concurrency: number;
   readonly seed: number;
   /** When the first span begins, in milliseconds since 1970. The others follow as in `makeTraceRequests`. */
   readonly startTimeMs: number;
-  /** Default: as in `makeTraceRequests`. */
-  readonly spansPerSecond?: number;
 }
 
 const options = JSON.parse(process.argv[2]!) as LoadOptions;
-const { url, concurrency, startTimeMs, requests = Number.MAX_SAFE_INTEGER, ...others } = options;
-const generated = makeTraceRequests({ ...others, requests, startTimeNs: BigInt(startTimeMs) * 1_000_000n });
-if (options.requests === undefined) {
-  process.stdout.write('ready\n');
-  await sendAll(generated, { url, concurrency });
-  process.exit(1); // The system has closed the connections.
-}
+const { url, concurrency, startTimeMs, ...others } = options;
+const generated = makeTraceRequests({ ...others, startTimeNs: BigInt(startTimeMs) * 1_000_000n });
 // The requests are encoded before the clock starts, so that only sending is measured.
 const bodies = [...generated];
 const bytes = bodies.reduce((sum, body) => sum + body.byteLength, 0);

@@ -1,6 +1,7 @@
 // A process that sends OTLP requests for benchmarks.
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import type { LoadOptions } from './load-process.ts';
 
 export interface LoadReport {
@@ -13,11 +14,11 @@ export interface LoadReport {
 }
 
 /** Starts the process and lets it encode its requests. `run` sends them. */
-export async function startLoad(
-  options: LoadOptions & { readonly requests: number },
-): Promise<{ run(): Promise<LoadReport> }> {
-  const child = startProcess(options);
-  const lines = linesOf(child);
+export async function startLoad(options: LoadOptions): Promise<{ run(): Promise<LoadReport> }> {
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'load-process.ts'), JSON.stringify(options)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const lines = createInterface(child.stdout!)[Symbol.asyncIterator]();
   await lines.next();
   return {
     async run() {
@@ -27,34 +28,4 @@ export async function startLoad(
       return JSON.parse(line.value) as LoadReport;
     },
   };
-}
-
-/** Sends requests as fast as they are accepted, until it is stopped. */
-export async function keepSending(options: Omit<LoadOptions, 'requests'>): Promise<{ stop(): Promise<void> }> {
-  const child = startProcess(options);
-  const ended = new Promise((resolve) => child.once('exit', resolve));
-  await linesOf(child).next();
-  return {
-    async stop() {
-      child.kill();
-      await ended;
-    },
-  };
-}
-
-function startProcess(options: LoadOptions): ChildProcess {
-  return spawn(process.execPath, [join(import.meta.dirname, 'load-process.ts'), JSON.stringify(options)], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
-}
-
-async function* linesOf(child: ChildProcess): AsyncGenerator<string> {
-  let text = '';
-  for await (const chunk of child.stdout!) {
-    text += chunk;
-    for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n')) {
-      yield text.slice(0, end);
-      text = text.slice(end + 1);
-    }
-  }
 }

@@ -6,12 +6,11 @@ import { mkdtemp } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { minioProgram } from '../tests/interop/conda-tool.ts';
 import { openOriginal } from './month/copies/original.ts';
 import { rebuild, rollUpsOf } from './month/copies/roll-ups.ts';
 import { type CopiedTable, copyTable } from './month/copies/table.ts';
 import { signals as allSignals } from './month/hour/ingest.ts';
-import { hour } from './month/rows.ts';
+import { hour } from './month/times.ts';
 import { casesOf, customCase, metricDays } from './month/wide/cases.ts';
 import { costsOf } from './month/wide/costs.ts';
 import { figureTitles, measure, registerTables } from './month/wide/stage.ts';
@@ -39,9 +38,6 @@ export async function main(args: string[]): Promise<void> {
       profile: text(''),
       reads: { type: 'boolean', default: false },
       requests: { type: 'boolean', default: false },
-      // For the part `operations`: the rows at 1,000 traces and 5,000 lines a second.
-      traces: text('20000000'),
-      lines: text('9000000'),
     },
   });
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
@@ -51,7 +47,7 @@ export async function main(args: string[]): Promise<void> {
   const end = hour * Math.floor(Date.now() / 1000 / hour) + 60 * Number(values.minute);
   const byPart = casesOf(end, days, values.reads || values.requests);
   const parts = values.path ? [] : values.parts.split(',');
-  const known = ['maintain', 'merge', ...Object.keys(byPart), 'narrow', 'operations'];
+  const known = ['maintain', 'merge', ...Object.keys(byPart), 'narrow'];
   const unknown = parts.find((part) => !known.includes(part));
   if (unknown !== undefined) throw new Error(`there is no part "${unknown}"; --parts takes ${known.join(', ')}`);
   // These search for traces, which the stand-ins for the index of ids lack. So they get tables without that index.
@@ -113,10 +109,4 @@ export async function main(args: string[]): Promise<void> {
     printTable(rows);
   }
   if (parts.includes('narrow')) await (await import('./month/narrow.ts')).compareNarrowMonth(days);
-  if (parts.includes('operations')) {
-    const { operate } = await import('./month/operate.ts');
-    const dense = { traces: Number(values.traces), logs: Number(values.lines) };
-    const sizes = { days, filesPerHour: { traces: 36, logs: 20 }, dense };
-    printTable(await operate({ dir, sizes, binary: await minioProgram(cacheDir, console.error), latencyMs, only }));
-  }
 }

@@ -23,10 +23,6 @@ export const Model = {
 
 export interface Family {
   readonly name: string;
-  readonly type: 'counter' | 'gauge' | 'histogram';
-  readonly help: string;
-  /** The labels of each point. A histogram's point has a series for each bucket, and then its count and its sum. */
-  readonly points: readonly Labels[];
   /** The labels of each series, with its name. */
   readonly series: readonly Labels[];
   /** The position of its first series in the catalog. */
@@ -41,8 +37,7 @@ export interface Catalog {
   readonly sizes: Float64Array;
 }
 
-export const bounds: readonly number[] = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 10];
-export const seriesPerHistogram: number = bounds.length + 3;
+const bounds: readonly number[] = [0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 10];
 export const routes: readonly string[] = [
   '/api/cart',
   '/api/checkout',
@@ -61,12 +56,10 @@ function catalogOf(prefix: string, entries: readonly Entry[]): Catalog {
   for (const [names, model, size, points = [{}]] of entries)
     for (const name of names.split(' ').map((suffix) => prefix + suffix)) {
       const isHistogram = model === Model.firstBucket;
-      const type = isHistogram ? 'histogram' : name.endsWith('_total') ? 'counter' : 'gauge';
       const series = points.flatMap((point) =>
         isHistogram ? histogramSeries(name, point) : { __name__: name, ...point },
       );
-      const help = `The ${name.replaceAll('_', ' ')} at the time of the scrape.`;
-      families.push({ name, type, help, points, series, first: changes.length });
+      families.push({ name, series, first: changes.length });
       for (const i of points.keys()) {
         const own = typeof size === 'number' ? size : size[i % size.length]!;
         changes.push(...(isHistogram ? histogramChanges(own) : [[model, own] as const]));

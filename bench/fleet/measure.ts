@@ -89,7 +89,7 @@ export async function measure(run: Run, plan: Plan): Promise<Measurement> {
       endMs: stream.endMs + later * intervalMs,
     });
     const send = (rounds: number, isRealTime: boolean) => {
-      const urls = stream.protocol === 'otlp' ? store.otlpUrls : store.remoteWriteUrls;
+      const urls = store.remoteWriteUrls;
       return sendStream({ ...stream, rounds }, { ...plan, isRealTime, clockBackMs, urls }, requests);
     };
     const sendAll = () => send(stream.rounds, plan.isRealTime);

@@ -42,8 +42,6 @@ export function queriesOf(stream: StreamOptions, round: number, later = 0): Quer
   // Prometheus applies the times of a list only roughly, so lists cover the whole stream.
   const list = (path: string, match?: string) =>
     request(path, { start: first - round, end: last, ...(match && { 'match[]': match }) });
-  // Not every store derives `job` from OTLP's resource.
-  const job = stream.protocol === 'otlp' ? 'service_name' : 'job';
   const cpu = `container_cpu_${oneOf('usage', 'user', 'system')}_seconds_total`;
   const memory = `container_memory_${oneOf('working_set_bytes', 'rss', 'usage_bytes')}`;
   const p99 = (by: string, matchers: string) =>
@@ -55,14 +53,14 @@ export function queriesOf(stream: StreamOptions, round: number, later = 0): Quer
   const requests = {
     "one pod's memory, over the range": range(`sum by (container) (${memory}{pod="${pick().pod}"})`),
     "a namespace's CPU by pod": range(`sum by (pod) (rate(${cpu}{namespace="${pick().namespace}"}[${window}]))`),
-    "one job's p99 by route": range(p99('route', `${job}="${pick().job}"`)),
+    "one job's p99 by route": range(p99('route', `job="${pick().job}"`)),
     '`up == 0`': instant('up == 0'),
     "the cluster's CPU by node, with a join": range(
       `sum by (node) (sum by (namespace, pod) (rate(${cpu}[${window}])) * on (namespace, pod) group_left (node) max by (namespace, pod, node) (kube_pod_info))`,
     ),
-    [heaviestKind]: range(p99(job, '')),
+    [heaviestKind]: range(p99('job', '')),
     'values of `namespace`': list('label/namespace/values'),
-    "one job's share of errors by route": range(errorRatio('route', `${job}="${pick().job}"`)),
+    "one job's share of errors by route": range(errorRatio('route', `job="${pick().job}"`)),
     "a namespace's memory against its limits": instant(usageOfLimit(`namespace="${pick().namespace}"`)),
     "a node's traffic by pod": range(
       `sum by (pod) (irate(container_network_receive_bytes_total{node="${pick().node}"}[${window}]))`,
@@ -80,21 +78,21 @@ export function queriesOf(stream: StreamOptions, round: number, later = 0): Quer
     '`count by` of all pods': instant(
       `count by (namespace) (kube_pod_status_${oneOf('phase', 'ready', 'qos_class')} == 1)`,
     ),
-    '`absent`': instant(`absent(up{${job}="${pick().job}"}) or absent(up{${job}="retired-${round}"})`),
+    '`absent`': instant(`absent(up{job="${pick().job}"}) or absent(up{job="retired-${round}"})`),
     'restarts of all pods, with `unless`': instant(
       `increase(kube_pod_container_status_restarts_total[10m]) > 0 unless on (namespace, pod) up == 0`,
     ),
     'a subquery': instant(
-      `max_over_time(sum by (${job}) (rate(http_requests_total{namespace="${pick().namespace}"}[2m]))[10m:30s])`,
+      `max_over_time(sum by (job) (rate(http_requests_total{namespace="${pick().namespace}"}[2m]))[10m:30s])`,
     ),
     '`topk` of all pods': instant(`topk(10, sum by (namespace, pod) (rate(${cpu}[5m])))`),
     'one route of all jobs, with an offset': instant(
-      `sum by (${job}) (rate(http_request_duration_seconds_sum{route="${oneOf(...routes)}"}[2m] offset 1m))`,
+      `sum by (job) (rate(http_request_duration_seconds_sum{route="${oneOf(...routes)}"}[2m] offset 1m))`,
     ),
     '`quantile_over_time` of a namespace': instant(
       `quantile_over_time(0.9, process_resident_memory_bytes{namespace="${pick().namespace}"}[${last - first}s])`,
     ),
-    '`/series` of a job': list('series', `http_requests_total{${job}="${pick().job}"}`),
+    '`/series` of a job': list('series', `http_requests_total{job="${pick().job}"}`),
     '`/labels` of a namespace': list('labels', `{namespace="${pick().namespace}"}`),
     'values of `pod`, with `match[]`': list('label/pod/values', `kube_pod_info{namespace="${pick().namespace}"}`),
     'names of all metrics': list('label/__name__/values'),

@@ -1,7 +1,7 @@
 // Sends a stream over a few lasting connections, as the shards of Prometheus' remote write do.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isTransient, postUntilAccepted, type Reply } from '../kit/sender.ts';
-import { protocols } from './protocols.ts';
+import { writeHeaders } from './remote-write.ts';
 import { fleetStream, type Request, type StreamOptions } from './stream.ts';
 
 export interface SendOptions {
@@ -44,7 +44,7 @@ export async function sendStream(
   let isOver = false;
   const send = (shard: number, body: Buffer) => {
     const url = urls[turn++ % urls.length]!;
-    const headers = { ...protocols[stream.protocol].headers, 'x-signaldb-sender': `sender-${shard % senders}` };
+    const headers = { ...writeHeaders, 'x-signaldb-sender': `sender-${shard % senders}` };
     const deadline = Date.now() + retryMsMax;
     const retry = (reply: Reply) => {
       sent.failedRequests++;

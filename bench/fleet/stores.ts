@@ -14,7 +14,6 @@ export interface Store {
   /** All its processes. */
   readonly pids: readonly number[];
   readonly remoteWriteUrls: readonly string[];
-  readonly otlpUrls: readonly string[];
   /** The URL in front of `/api/v1`. */
   readonly apiUrl: string;
   /** Makes acknowledged samples visible to queries, where they aren't at once. */
@@ -30,7 +29,6 @@ export type StartStore = (dir: string, clockBackMs: number) => Promise<Store>;
 
 const urlsOf = (acceptors: readonly string[], router: string) => ({
   remoteWriteUrls: acceptors.map((url) => `${url}/api/v1/write`),
-  otlpUrls: acceptors.map((url) => `${url}/v1/metrics`),
   apiUrl: `${router}/prometheus`,
 });
 
@@ -99,11 +97,11 @@ export function processCluster(
 export const peer =
   (name: PeerName, program: string): StartStore =>
   async (dir) => {
-    const { pid, remoteWriteUrl, otlpUrl, apiUrl, flush, end } = await startPeer(name, program, dir);
-    return { pids: [pid], remoteWriteUrls: [remoteWriteUrl], otlpUrls: [otlpUrl], apiUrl, flush: () => flush(0), end };
+    const { pid, remoteWriteUrl, apiUrl, flush, end } = await startPeer(name, program, dir);
+    return { pids: [pid], remoteWriteUrls: [remoteWriteUrl], apiUrl, flush: () => flush(0), end };
   };
 
-/** A server that the benchmark neither starts nor stops. `writeUrl` is the whole URL for the stream's protocol. */
+/** A server that the benchmark neither starts nor stops. `writeUrl` is the whole URL of remote write. */
 export const runningServer =
   (writeUrl: string, apiUrl: string, pids: readonly number[]): StartStore =>
-  async () => ({ pids, remoteWriteUrls: [writeUrl], otlpUrls: [writeUrl], apiUrl, end: async () => {} });
+  async () => ({ pids, remoteWriteUrls: [writeUrl], apiUrl, end: async () => {} });

@@ -1,10 +1,7 @@
-import { gunzipSync } from 'node:zlib';
 import { BinaryReader } from '@bufbuild/protobuf/wire';
 import { expect, it } from '@jest/globals';
 import { decompressSnappy } from '@signaldb/otlp';
-import { ExportMetricsServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/metrics/v1/metrics_service';
 import { Cluster, intervalMs, seriesPerPod } from './cluster.ts';
-import type { ProtocolName } from './protocols.ts';
 import { fleetStream } from './stream.ts';
 
 const endMs = 1_800_000_000_000;
@@ -42,26 +39,11 @@ function decodeVersion1(body: Buffer): Sample[] {
   return fieldsOf(decompressSnappy(body), 1).map((series) => sampleOf(series, fieldsOf(series, 1).flatMap(textsOf)));
 }
 
-function decodeVersion2(body: Buffer): Sample[] {
-  const request = decompressSnappy(body);
-  const symbols = fieldsOf(request, 4).map(String);
-  return fieldsOf(request, 5).map((series) => {
-    const texts: string[] = [];
-    for (const reader = new BinaryReader(fieldsOf(series, 1)[0]!); reader.pos < reader.len;)
-      texts.push(symbols[reader.uint32()]!);
-    return sampleOf(series, texts);
-  });
-}
-
 /** The decoded requests of each round of two pods. */
-async function decoded<T>(
-  protocol: ProtocolName,
-  rounds: readonly number[],
-  decode: (body: Buffer) => T[],
-): Promise<T[][]> {
+async function decoded<T>(rounds: readonly number[], decode: (body: Buffer) => T[]): Promise<T[][]> {
   const all: T[][] = [];
   let round = 0;
-  for (const requests of fleetStream({ pods: 2, rounds: 251, endMs, protocol })) {
+  for (const requests of fleetStream({ pods: 2, rounds: 251, endMs })) {
     const bodies = await Promise.all(requests.map((request) => request.body()));
     if (rounds.includes(round++)) all.push(bodies.flatMap(decode));
     if (all.length === rounds.length) break;
@@ -72,7 +54,7 @@ async function decoded<T>(
 const keyOf = ({ labels }: Sample) => JSON.stringify(labels);
 
 it('sends each series once a round, and ends those of a replaced pod with stale markers', async () => {
-  const [before, after] = (await decoded('remote-write', [249, 250], decodeVersion1)) as [Sample[], Sample[]];
+  const [before, after] = (await decoded([249, 250], decodeVersion1)) as [Sample[], Sample[]];
   const cluster = new Cluster(2);
   const ofPod = (samples: Sample[], generation: number) =>
     samples.filter(({ labels }) => labels.pod === cluster.namesOf(0, generation).pod);
@@ -96,27 +78,4 @@ it('sends each series once a round, and ends those of a replaced pod with stale 
   const counters = pairs.filter(({ labels }) => /_(total|bucket|count|sum)$/.test(labels.__name__!));
   expect(counters.filter(({ value, last }) => Number(value) < Number(last.value))).toEqual([]);
   expect(counters.filter(({ value, last }) => Number(value) > Number(last.value)).length).toBeGreaterThan(100);
-});
-
-it('sends the same samples by each protocol', async () => {
-  const [samples] = (await decoded('remote-write', [2], decodeVersion1)) as [Sample[]];
-  expect(await decoded('remote-write-2', [2], decodeVersion2)).toEqual([samples]);
-
-  const [metrics] = await decoded('otlp', [2], (body) =>
-    ExportMetricsServiceRequest.decode(gunzipSync(body)).resourceMetrics.flatMap(
-      ({ scopeMetrics }) => scopeMetrics[0]!.metrics,
-    ),
-  );
-  const numbers = metrics!.flatMap(({ data }) => {
-    if (data?.$case === 'histogram')
-      return data.value.dataPoints.flatMap(({ timeUnixNano, bucketCounts, count, sum }) => {
-        const buckets = bucketCounts.map((_, i) =>
-          bucketCounts.slice(0, i + 1).reduce((all, own) => all + Number(own), 0),
-        );
-        return [...buckets, Number(count), sum].map((value) => [BigInt(timeUnixNano), value]);
-      });
-    const points = data?.$case === 'sum' || data?.$case === 'gauge' ? data.value.dataPoints : [];
-    return points.map(({ timeUnixNano, value }) => [BigInt(timeUnixNano), value?.value]);
-  });
-  expect(numbers).toEqual(samples.map(({ timeMs, value }) => [BigInt(timeMs) * 1_000_000n, value]));
 });

@@ -1,6 +1,6 @@
 // The requests of a cluster's scrapes, round by round. The same options give the same samples.
 import { Cluster, intervalMs } from './cluster.ts';
-import { type Protocol, type ProtocolName, protocols } from './protocols.ts';
+import { encodeSources, samplesPerRequest } from './remote-write.ts';
 import type { Source } from './source.ts';
 import { fill, type Template } from './template.ts';
 
@@ -10,7 +10,6 @@ export interface StreamOptions {
   readonly rounds: number;
   /** The end of the last round. All samples are earlier. */
   readonly endMs: number;
-  readonly protocol: ProtocolName;
 }
 
 export interface Request {
@@ -41,7 +40,7 @@ const samplesOf = (sources: readonly Source[]): number => sources.reduce((sum, {
 const offsetOf = ({ sources }: Part): number => sources[0]!.target.offsetMs;
 
 /** Fills requests in the order of the scrapes. */
-function batchesOf(parts: readonly Part[], { samplesPerRequest }: Protocol): Batch[] {
+function batchesOf(parts: readonly Part[]): Batch[] {
   const groups: Part[][] = [];
   let room = 0;
   for (const part of parts.toSorted((a, b) => offsetOf(a) - offsetOf(b))) {
@@ -60,14 +59,13 @@ export const startOf = ({ endMs, rounds }: StreamOptions): number => endMs - rou
 
 /** Yields the requests of each round, by their time. Those of one round may be sent together, and in any order. */
 export function* fleetStream(options: StreamOptions): Generator<Request[]> {
-  const protocol: Protocol = protocols[options.protocol];
   const cluster = new Cluster(options.pods);
   const generations = new Int32Array(options.pods);
   const partsOf = (sources: readonly Source[][]): Part[] => sources.map((own) => ({ sources: own }));
   const pods = Array.from(generations, (_, slot) => partsOf(cluster.podSources(slot, 0)));
-  const batches = batchesOf([...pods.flat(), ...partsOf(cluster.otherSources())], protocol);
+  const batches = batchesOf([...pods.flat(), ...partsOf(cluster.otherSources())]);
   for (const batch of batches) for (const part of batch.parts) part.batch = batch;
-  const values = new Float64Array(protocol.samplesPerRequest);
+  const values = new Float64Array(samplesPerRequest);
 
   const requestOf = (batch: Batch, roundMs: number, isStale: boolean): Request => {
     const sources = batch.parts.flatMap((part) => part.sources);
@@ -82,9 +80,8 @@ export function* fleetStream(options: StreamOptions): Generator<Request[]> {
           values.set(source.values, next);
           next += source.values.length;
         }
-        batch.template ??= protocol.encode(sources, isStale);
-        const body = fill(batch.template, roundMs, values);
-        return protocol.pack?.(body) ?? body;
+        batch.template ??= encodeSources(sources, isStale);
+        return fill(batch.template, roundMs, values);
       },
     };
   };
@@ -101,7 +98,7 @@ export function* fleetStream(options: StreamOptions): Generator<Request[]> {
     const roundMs = startOf(options) + round * intervalMs;
     yield [
       ...batches.map((batch) => requestOf(batch, roundMs, false)),
-      ...batchesOf(ended, protocol).map((batch) => requestOf(batch, roundMs, true)),
+      ...batchesOf(ended).map((batch) => requestOf(batch, roundMs, true)),
     ].sort((a, b) => a.dueMs - b.dueMs);
   }
 }

@@ -134,19 +134,6 @@ export function printAgainstVersion(own: Measurement, other: Measurement): boole
   return printDifferences(own, other);
 }
 
-/** Prints how a run compares with one of the single process with remote write. Returns false if results differ. */
-export function printAgainstSingle(own: Measurement, single: Measurement, hasSameLabels: boolean): boolean {
-  console.log('Against the saved run of the single process with remote write:');
-  if (own.ingest && single.ingest)
-    console.log(`- Ingest takes ${(own.ingest.cpuSeconds / single.ingest.cpuSeconds).toFixed(2)} times its CPU time.`);
-  if (own.timings.length === 0 || own.timings.length !== single.timings.length) return true;
-  const aimMs = 1.5 * meanMs(single) + 5;
-  console.log(
-    `- Queries take ${figure(meanMs(own))} ms against ${figure(meanMs(single))}. The aim is ${figure(aimMs)}.`,
-  );
-  return !hasSameLabels || printDifferences(own, single);
-}
-
 function printDifferences(own: Measurement, other: Measurement): boolean {
   const expected = new Map(other.timings.map((timing) => [timing.key, timing]));
   const compared = own.timings.filter(({ key }) => expected.has(key));

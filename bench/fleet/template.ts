@@ -4,13 +4,8 @@ import { WireWriter } from '@signaldb/otlp';
 /** What a gap in a body takes. The argument of a time is the offset of its target, and otherwise a value's position. */
 export const Gap = {
   double: 0,
-  /** A value as fixed64. */
-  count: 1,
-  /** A value less the one before it, as fixed64. */
-  difference: 2,
   /** A varint of six bytes, which holds the years from 1971 to 2109. */
-  timeMs: 3,
-  timeNs: 4,
+  timeMs: 1,
 } as const;
 
 const emptyTime = new Uint8Array(6);
@@ -62,12 +57,11 @@ export function fill({ body, gaps }: Template, roundMs: number, values: Float64A
     const kind = gaps[i + 1]!;
     const argument = gaps[i + 2]!;
     if (kind === Gap.double) view.setFloat64(at, values[argument]!, true);
-    else if (kind === Gap.timeNs) view.setBigUint64(at, BigInt(roundMs + argument) * 1_000_000n, true);
-    else if (kind === Gap.timeMs) {
+    else {
       let rest = roundMs + argument;
       for (let byte = 0; byte < 6; byte++, rest = Math.floor(rest / 128))
         body[at + byte] = (rest % 128) | (byte < 5 ? 128 : 0);
-    } else view.setUint32(at, values[argument]! - (kind === Gap.difference ? values[argument - 1]! : 0), true);
+    }
   }
   return body;
 }

@@ -24,7 +24,7 @@ it.each([
 });
 
 it('gives no two rounds the same steps, so that no cache has the result of a later query', () => {
-  const stream = { pods: 100, rounds: 20, endMs: midnightMs, protocol: 'remote-write' } as const;
+  const stream = { pods: 100, rounds: 20, endMs: midnightMs } as const;
   const phases = Array.from({ length: 200 }, (_, round) => {
     const { request } = queriesOf(stream, round, round % 7).find(({ kind }) => kind === 'p99 of all jobs')!;
     return Math.round(1000 * Number(new URLSearchParams(request).get('end'))) % 30_000;

@@ -1,6 +1,6 @@
 // A sender that names itself and retries as the chart's Collectors do.
 import { Agent } from 'node:http';
-import { protocols } from '../fleet/protocols.ts';
+import { writeHeaders } from '../fleet/remote-write.ts';
 import { deliver, gzipHeaders, isAccepted, isTransient, type Reply, retryAfterMs } from './sender.ts';
 
 export const signals = ['spans', 'lines', 'samples'] as const;
@@ -57,7 +57,7 @@ export class Collector {
       const pauseMs = Math.max(backoffMs, retryAfterMs(reply));
       return isTransient(reply) && Date.now() + pauseMs < untilMs ? pauseMs : undefined;
     };
-    const encoding = signal === 'samples' ? protocols['remote-write'].headers : gzipHeaders;
+    const encoding = signal === 'samples' ? writeHeaders : gzipHeaders;
     const headers = { ...encoding, 'x-signaldb-sender': this.#name };
     const reply = await deliver(this.#url + paths[signal], body, {
       agent: this.#agent,

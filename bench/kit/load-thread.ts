@@ -34,7 +34,7 @@ const generators: Record<Signal, () => AsyncGenerator<Omit<Batch, 'signal'> & { 
   async *samples() {
     const rounds = Math.ceil((1000 * seconds) / intervalMs);
     const endMs = 1000 * start + rounds * intervalMs;
-    for (const requests of fleetStream({ pods: podsPerNode * nodes, rounds, endMs, protocol: 'remote-write' }))
+    for (const requests of fleetStream({ pods: podsPerNode * nodes, rounds, endMs }))
       for (const { shard, dueMs, samples, body } of requests)
         if (dueMs < 1000 * (start + seconds))
           yield { sender: 'prometheus', lane: shard % 8, dueMs, rows: samples, body: Buffer.from(await body()) };

@@ -2,7 +2,7 @@
 import { constants, crc32, deflateRawSync, gzipSync } from 'node:zlib';
 import { WireReader, WireWriter } from '@signaldb/otlp';
 import { containerOf, encodeLines } from '../fleet/logs/lines.ts';
-import { writeSample } from '../fleet/protocols.ts';
+import { writeSample } from '../fleet/remote-write.ts';
 import { compress, fill, Gap, TemplateWriter } from '../fleet/template.ts';
 import { bodyOf } from '../logs/lines.ts';
 import { createRandom } from '../shop/random.ts';

@@ -1,6 +1,7 @@
 // Log lines of 20 services: access logs, logfmt, JSON and stack traces, about 197 bytes on average. Most belong to a trace,
 // which has four lines in different services.
 import { WireWriter } from '@signaldb/otlp';
+import { writeAttribute, writeText, writeTime } from '../kit/wire.ts';
 import { createRandom, type Random } from '../shop/random.ts';
 
 export type LineFormat = 'access' | 'logfmt' | 'json';
@@ -129,39 +130,30 @@ export interface LogRequestsOptions {
 
 export type TimedLine = LogLine & { readonly timeNs: bigint };
 
-/** Writes an ExportLogsServiceRequest with a resource for each pod. The generated encoder is slower than the databases. */
+/** Writes an ExportLogsServiceRequest with a resource for each pod. */
 export function encodeRequest(lines: readonly TimedLine[], isBare = false): Uint8Array {
   const wire = new WireWriter(400 * lines.length);
-  const scratch = Buffer.alloc(4096);
-  const text = (field: number, value: string, encoding: BufferEncoding = 'utf8') =>
-    wire.range(field, scratch, 0, scratch.write(value, encoding));
   const message = (field: number, write: () => void) => {
     const start = wire.open(field);
     write();
     wire.close(start);
   };
-  const attribute = (key: string, value: string) =>
-    message(1, () => {
-      text(1, key);
-      message(2, () => text(1, value));
-    });
   const record = ({ timeNs, level, body, traceId, spanId }: TimedLine) => {
-    wire.tag(1, 1);
-    wire.fixed64(Number(BigInt.asIntN(32, timeNs)), Number(timeNs >> 32n));
-    if (isBare) return message(5, () => text(1, body));
+    writeTime(wire, 1, timeNs);
+    if (isBare) return message(5, () => writeText(wire, 1, body));
     wire.tag(2, 0);
     wire.varint32(severityNumbers[level]);
-    text(3, level);
-    message(5, () => text(1, body));
-    if (traceId) text(9, traceId, 'hex');
-    if (spanId) text(10, spanId, 'hex');
+    writeText(wire, 3, level);
+    message(5, () => writeText(wire, 1, body));
+    if (traceId) writeText(wire, 9, traceId, 'hex');
+    if (spanId) writeText(wire, 10, spanId, 'hex');
   };
   for (const [pod, own] of Map.groupBy(lines, ({ pod }) => pod))
     message(1, () => {
       message(1, () => {
-        attribute('service.name', own[0]!.service);
-        attribute('k8s.namespace.name', 'shop');
-        attribute('k8s.pod.name', pod);
+        writeAttribute(wire, 1, 'service.name', own[0]!.service);
+        writeAttribute(wire, 1, 'k8s.namespace.name', 'shop');
+        writeAttribute(wire, 1, 'k8s.pod.name', pod);
       });
       message(2, () => {
         for (const line of own) message(2, () => record(line));

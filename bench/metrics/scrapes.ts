@@ -2,6 +2,7 @@
 // 4 histograms of 15 buckets with their counts and sums, 48 other counters and 60 gauges. The same options give the same bytes.
 import { WireWriter } from '@signaldb/otlp';
 import { snappy } from '@signaldb/otlp-rows/testing/remote-write';
+import { writeAttribute } from '../kit/wire.ts';
 import { createRandom, type Random } from '../shop/random.ts';
 
 export interface ScrapeOptions {
@@ -38,14 +39,7 @@ const byRequest = combinations(
 
 function attributesOf(field: number, texts: readonly string[]): Uint8Array {
   const writer = new WireWriter();
-  for (let i = 0; i < texts.length; i += 2) {
-    const entry = writer.open(field);
-    writer.bytes(1, Buffer.from(texts[i]!));
-    const value = writer.open(2);
-    writer.bytes(1, Buffer.from(texts[i + 1]!));
-    writer.close(value);
-    writer.close(entry);
-  }
+  for (let i = 0; i < texts.length; i += 2) writeAttribute(writer, field, texts[i]!, texts[i + 1]!);
   return writer.finish();
 }
 

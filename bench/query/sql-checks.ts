@@ -1,5 +1,4 @@
 // Checks responses of the Tempo API against SQL. DuckDB reads the same rows, and shares no code with the TraceQL engine.
-import { uncompressed } from '../kit/sender.ts';
 import { differences, type Summary, searchLimit } from './answers.ts';
 
 /** Runs a statement, and returns the body of the response. */
@@ -14,18 +13,6 @@ export interface Range {
 
 /** Returns what is wrong with a response. */
 export type Check = (body: string, ask: AskSql, range: Range) => Promise<readonly string[]>;
-
-/** Runs each statement once, because several responses are compared with it. */
-export function sqlOf(tempoUrl: string): AskSql {
-  const bodies = new Map<string, string>();
-  return async (statement) => {
-    if (bodies.has(statement)) return bodies.get(statement)!;
-    const response = await fetch(`${tempoUrl}/api/sql`, { method: 'POST', headers: uncompressed, body: statement });
-    if (!response.ok) throw new Error(`${statement} fails with ${response.status}: ${await response.text()}`);
-    bodies.set(statement, await response.text());
-    return bodies.get(statement)!;
-  };
-}
 
 /** The statement's columns are `name` and `amount`. */
 async function summaryOf(ask: AskSql, statement: string): Promise<Summary> {
@@ -59,20 +46,18 @@ interface SeriesSql {
   readonly by?: readonly string[];
   /** An aggregate, in which `step` is the length of a step in seconds. Default: the rate. */
   readonly value?: string;
-  /** A condition on the columns `labels`, `time` and `amount` of all samples. */
-  readonly qualify?: string;
   readonly tolerance?: number;
 }
 
 /** Compares every sample. */
 export const samplesAre =
-  ({ where = 'true', by = [], value = 'count(*) / step', qualify, tolerance }: SeriesSql): Check =>
+  ({ where = 'true', by = [], value = 'count(*) / step', tolerance }: SeriesSql): Check =>
   async (body, ask, range) => {
     const labels = by.length === 0 ? "''" : `concat_ws(' ', ${by.map((one) => `coalesce((${one})::VARCHAR, 'nil')`)})`;
     const time = `(start_time + ${ns(range.step)} - 1) // ${ns(range.step)} * ${1000 * range.step}`;
     const samples = `SELECT ${labels} AS labels, ${time} AS time, ${value.replace('step', `${range.step}`)} AS amount
       FROM traces WHERE ${inSteps(range)} AND (${where}) GROUP BY 1, 2`;
-    const statement = `SELECT labels || ' at ' || time AS name, amount FROM (${samples}) ${qualify ? `QUALIFY ${qualify}` : ''}`;
+    const statement = `SELECT labels || ' at ' || time AS name, amount FROM (${samples})`;
     const actual = seriesOf(body).flatMap((one) =>
       (one.samples ?? []).map(({ timestampMs, value = 0 }) => [`${labelsOf(one).join(' ')} at ${timestampMs}`, value]),
     );
@@ -82,33 +67,6 @@ export const samplesAre =
 /** Quantiles of many values may be 0.8 % too small. */
 export const quantileIs = (q: number, { by = [], ...others }: SeriesSql): Check =>
   samplesAre({ ...others, by: [...by, `'${q}'`], value: `quantile_disc(duration_ns, ${q}) / 1e9`, tolerance: 0.008 });
-
-/** Without an exponent, as JavaScript writes bounds from a microsecond on. */
-const bucket = "rtrim(printf('%.9f', pow(2, ceil(log2(duration_ns))) / 1e9), '0')";
-
-export const histogramIs = (where = 'true'): Check => samplesAre({ where, by: [bucket], value: 'count(*)' });
-
-/** Compares the listed values and the totals of some attributes, given by their labels and columns, over all steps. */
-export const comparisonIs =
-  (where: string, selection: string, columns: Readonly<Record<string, string>>): Check =>
-  async (body, ask, range) => {
-    const problems: string[] = [];
-    for (const [label, column] of Object.entries(columns)) {
-      const counts = `SELECT if(coalesce(${selection}, false), 'selection', 'baseline') AS cohort, ${column}::VARCHAR AS value,
-        count(*) AS amount, sum(count(*)) OVER (PARTITION BY cohort) AS total
-        FROM traces WHERE ${inSteps(range)} AND (${where}) AND ${column} IS NOT NULL GROUP BY 1, 2`;
-      const statement = `WITH counts AS (${counts})
-        SELECT DISTINCT cohort || '_total nil' AS name, total::DOUBLE AS amount FROM counts UNION ALL
-        SELECT cohort || ' ' || value, amount FROM counts WHERE total < 100000 OR amount >= total / 1000
-        QUALIFY row_number() OVER (PARTITION BY cohort ORDER BY amount DESC, value || '"') <= 10`;
-      const actual = seriesOf(body)
-        .filter(({ labels }) => labels[1]?.key === label)
-        .map((one) => [labelsOf(one).join(' '), (one.samples ?? []).reduce((sum, { value = 0 }) => sum + value, 0)]);
-      const found = compared(await summaryOf(ask, statement), Object.fromEntries(actual));
-      problems.push(...found.map((problem) => `${label}: ${problem}`));
-    }
-    return problems;
-  };
 
 /** The router returns the first 10,000 values. */
 export const valuesAre =
@@ -133,7 +91,3 @@ export const tracesAre =
       SELECT 'matching traces', count(*) FROM ids WHERE trace_id IN ('${found.join("', '")}')`;
     return differences(await summaryOf(ask, statement), { traces: found.length, 'matching traces': found.length }, 0);
   };
-
-/** Compares a summary with a statement whose columns are `name` and `amount`. */
-export const summaryIs = async (actual: Summary, statement: string, ask: AskSql): Promise<readonly string[]> =>
-  compared(await summaryOf(ask, statement), actual);

@@ -1,19 +1,19 @@
-// A short form of `npm run bench month`: a query costs what it selects, however many days the bucket has.
+// A query costs what it selects, however many days the bucket has.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ask, questionsOf, timelessQuestionsOf } from '../../bench/month/questions.ts';
-import { commitEachRequest, keepFiles, sendDay } from '../../bench/month/requests.ts';
-import { day, hour } from '../../bench/month/rows.ts';
 import { type SlowStore, startSlowStore } from '../../bench/slow-store.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { isShort } from './short-form.ts';
+import { ask, questionsOf, timelessQuestionsOf } from './stored-days/questions.ts';
+import { commitEachRequest, keepFiles, sendDay } from './stored-days/requests.ts';
+import { day, hour } from './stored-days/rows.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-stored-days-'));
 // A querier preloads the last day whenever it is first idle, so older data keeps the counts apart from that.
 const end = Math.floor(Date.now() / 1000 / day) * day - 4 * day + 12 * hour;
-const monthOf = (days: number) => ({ end, days, filesPerHour: { traces: 1, logs: 1 }, dense: { traces: 0, logs: 0 } });
+const monthOf = (days: number) => ({ end, days, filesPerHour: { traces: 1, logs: 1 } });
 const tenants = { one: monthOf(1), many: monthOf(isShort ? 4 : 10) };
 const recent = { start: end - 900, end };
 let store: SlowStore;

@@ -3,6 +3,7 @@
 // lines an hour. A quarter of the pods are replaced in an hour.
 import { createHash } from 'node:crypto';
 import { WireWriter } from '@signaldb/otlp';
+import { writeAttribute, writeText, writeTime } from '../../kit/wire.ts';
 import { bodyOf, type LineFormat, levelOf } from '../../logs/lines.ts';
 import { createRandom } from '../../shop/random.ts';
 import { Cluster, intervalMs, type PodNames, podsPerJob } from '../cluster.ts';
@@ -57,18 +58,6 @@ interface Container {
   readonly resource: Uint8Array;
 }
 
-const scratch = Buffer.alloc(4096);
-const writeText = (wire: WireWriter, field: number, text: string) => wire.range(field, scratch, 0, scratch.write(text));
-
-function writeAttribute(wire: WireWriter, field: number, key: string, value: string): void {
-  const attribute = wire.open(field);
-  writeText(wire, 1, key);
-  const anyValue = wire.open(2);
-  writeText(wire, 1, value);
-  wire.close(anyValue);
-  wire.close(attribute);
-}
-
 export function containerOf({ namespace, job, pod, node }: Omit<PodNames, 'replicaSet'>, name: string): Container {
   const digest = createHash('md5').update(pod).digest('hex');
   const wire = new WireWriter(512);
@@ -113,11 +102,6 @@ export function* linesBySecond(start: number, seconds: number, nodes = cluster.n
       return { timeNs: startNs + BigInt(offsetNs), body, isError: level === 'ERROR', container };
     }).filter((line) => line !== undefined);
   }
-}
-
-function writeTime(wire: WireWriter, field: number, ns: bigint): void {
-  wire.tag(field, 1);
-  wire.fixed64(Number(BigInt.asIntN(32, ns)), Number(ns >> 32n));
 }
 
 /** Lines from files have no severity. The Collector observes them at the end of their second. */

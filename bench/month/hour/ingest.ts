@@ -75,7 +75,7 @@ function* lineRequests(start: number, counts: Map<string, number[]>): Generator<
 async function send(system: System, signal: Signal, start: number): Promise<Pick<RealHour, 'rows' | 'counts'>> {
   if (signal === 'metrics') {
     const { samples } = await sendStream(
-      { pods: cluster.pods, rounds: 120, endMs: (start + 3600) * 1000, protocol: 'remote-write' },
+      { pods: cluster.pods, rounds: 120, endMs: (start + 3600) * 1000 },
       { urls: [`${system.tempoUrl}/api/v1/write`], senders: 10, connections: 32, isRealTime: false },
     );
     return { rows: samples, counts: {} };

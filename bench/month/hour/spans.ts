@@ -1,6 +1,7 @@
 // The spans of 200 services, whose volumes follow Zipf's law. Each has 20 pods, 12 routes and 4 callees. A trace passes
 // four services and has 10 spans. 1 % of the requests end with status 500, and 3 % with 401 or 404.
 import { WireWriter } from '@signaldb/otlp';
+import { writeAttribute, writeText } from '../../kit/wire.ts';
 
 export const services = 200;
 export const podsPerService = 20;
@@ -35,22 +36,6 @@ export interface Span {
 }
 
 type Attributes = Readonly<Record<string, string | number>>;
-
-function writeText(wire: WireWriter, field: number, text: string): void {
-  const start = wire.open(field);
-  wire.latin1(text);
-  wire.close(start);
-}
-
-function writeAttribute(wire: WireWriter, field: number, key: string, value: string | number): void {
-  const attribute = wire.open(field);
-  writeText(wire, 1, key);
-  const anyValue = wire.open(2);
-  if (typeof value === 'number') wire.integerField(3, value);
-  else writeText(wire, 1, value);
-  wire.close(anyValue);
-  wire.close(attribute);
-}
 
 /** The event of a failed request. Each route has a bug of its own, below the same frames of a library. */
 function writeException(wire: WireWriter, route: string): void {

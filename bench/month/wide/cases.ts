@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { cluster } from '../../fleet/logs/lines.ts';
 import { uncompressed } from '../../kit/sender.ts';
 import { draw } from '../draw.ts';
-import { day, hour, type Range } from '../rows.ts';
+import { day, hour, type Range } from '../times.ts';
 import { panelCases } from './panels.ts';
 import { cpuByNamespace, type Queries, type Query, queriesOf, rateQueries } from './queries.ts';
 import type { Case } from './stage.ts';

@@ -7,7 +7,7 @@ import { cluster } from '../../fleet/logs/lines.ts';
 import { uncompressed } from '../../kit/sender.ts';
 import { figure, quantile } from '../../report.ts';
 import type { Signal } from '../hour/ingest.ts';
-import { day, hour, type Range } from '../rows.ts';
+import { day, hour, type Range } from '../times.ts';
 import type { Case } from './stage.ts';
 
 const screenPixels = 1800;

@@ -8,7 +8,7 @@ import { hoursFrom as numbersFrom } from '../copies/roll-ups.ts';
 import { soughtTraceId } from '../copies/trace-ids.ts';
 import type { Counts, Signal } from '../hour/ingest.ts';
 import { services, spansPerTrace } from '../hour/spans.ts';
-import { day, hour, type Range } from '../rows.ts';
+import { day, hour, type Range } from '../times.ts';
 import { countersOf, increaseOf } from './counters.ts';
 
 type Point = [time: number, value: string];

@@ -1,6 +1,6 @@
-// The queries of `npm run bench month`, each with its right result.
+// The queries over the stored days, each with its right result.
 import { deepStrictEqual } from 'node:assert';
-import { uncompressed } from '../kit/sender.ts';
+import { uncompressed } from '../../../bench/kit/sender.ts';
 import {
   day,
   durationUsOf,
@@ -59,7 +59,7 @@ export function questionsOf(month: Month, range: Range): Questions {
     seen: (body) => body.traces.map(({ traceID }) => traceID.padStart(32, '0')).sort(),
     expected: () =>
       newest(traces, range, 20, matches)
-        .map((found) => idOf(...found))
+        .map(([, row]) => idOf(row))
         .sort(),
   });
   const lines = (query: string, expected: () => string[]): Question => ({
@@ -122,9 +122,9 @@ export function questionsOf(month: Month, range: Range): Questions {
       () => sumOver(traces, range, () => 1),
     ),
     "a pod's newest lines": lines('{k8s_pod_name="pod-2"}', () =>
-      newest(logs, range, 100, (row) => podOf(row) === 2).map((found) => lineOf(...found)),
+      newest(logs, range, 100, (row) => podOf(row) === 2).map(([, row]) => lineOf(row)),
     ),
-    'a word of one line': lines(`{service_name=~".+"} |= "${orderOf(...rare!)}"`, () => [lineOf(...rare!)]),
+    'a word of one line': lines(`{service_name=~".+"} |= "${orderOf(rare![1])}"`, () => [lineOf(rare![1])]),
     'log volume by level': lineCount('', () => true),
     'log volume of a word': lineCount('|= "declined"', isFailed),
     'the labels of lines': {
@@ -162,14 +162,13 @@ export function questionsOf(month: Month, range: Range): Questions {
 export function timelessQuestionsOf(month: Month): Questions {
   const traces = gridsOf(month, 'traces');
   const byId = (grid: (typeof traces)[number], row = Math.floor(0.7 * grid.count)): Question => ({
-    path: `/api/v2/traces/${idOf(grid, row)}`,
+    path: `/api/v2/traces/${idOf(row)}`,
     seen: ({ trace }) =>
       trace.resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap(({ spans }) => spans)).length,
     expected: () => 1 + Number(hasChild(row)),
   });
   return {
     'an old trace by its id': byId(traces[0]),
-    ...(traces[1].count > 0 && { 'a trace of the dense hours by its id': byId(traces[1]) }),
     'the names of metrics': {
       path: '/prometheus/api/v1/label/__name__/values',
       seen: ({ data }) => data,

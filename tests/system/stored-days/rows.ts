@@ -1,4 +1,4 @@
-// The rows of `npm run bench month`. Each follows from its number, so the right result of a query can be computed.
+// The rows of the stored days. Each follows from its number, so the right result of a query can be computed.
 
 export interface Month {
   /** The Unix time, in seconds, at which all data ends. It is a full hour. */
@@ -6,8 +6,6 @@ export interface Month {
   readonly days: number;
   /** The tiny files of each hour. */
   readonly filesPerHour: Readonly<Record<Signal, number>>;
-  /** The traces and lines at a cluster's full rate. They end an hour before the others. */
-  readonly dense: Readonly<Record<Signal, number>>;
 }
 
 export type Signal = 'traces' | 'logs';
@@ -17,7 +15,6 @@ export interface Grid {
   readonly newestUs: number;
   readonly stepUs: number;
   readonly count: number;
-  readonly isDense: boolean;
 }
 
 export const hour = 3600;
@@ -27,13 +24,9 @@ export const services = 20;
 export const rowsPerTinyFile = 20;
 export const sampleSeconds = 300;
 
-export function gridsOf({ end, days, filesPerHour, dense }: Month, signal: Signal): readonly [Grid, Grid] {
+export function gridsOf({ end, days, filesPerHour }: Month, signal: Signal): readonly [Grid] {
   const perHour = filesPerHour[signal] * rowsPerTinyFile;
-  const denseStepUs = signal === 'traces' ? 1000 : 200;
-  return [
-    { newestUs: end * 1e6 - 250, stepUs: (hour * 1e6) / perHour, count: 24 * days * perHour, isDense: false },
-    { newestUs: (end - hour) * 1e6 - 100, stepUs: denseStepUs, count: dense[signal], isDense: true },
-  ];
+  return [{ newestUs: end * 1e6 - 250, stepUs: (hour * 1e6) / perHour, count: 24 * days * perHour }];
 }
 
 export const timeUsOf = ({ newestUs, stepUs }: Grid, row: number): number => newestUs - row * stepUs;
@@ -51,17 +44,16 @@ function mix(value: number): number {
 }
 
 /** A quarter of a trace's id. */
-export const idWordOf = (grid: Grid, row: number, word: number): number =>
-  mix(1 + 8 * row + (grid.isDense ? 4 : 0) + word);
+export const idWordOf = (row: number, word: number): number => mix(1 + 8 * row + word);
 
-export const idOf = (grid: Grid, row: number): string =>
-  Buffer.from(Int32Array.from([0, 1, 2, 3], (word) => idWordOf(grid, row, word)).buffer).toString('hex');
+export const idOf = (row: number): string =>
+  Buffer.from(Int32Array.from([0, 1, 2, 3], (word) => idWordOf(row, word)).buffer).toString('hex');
 
 /** A word that only this line has. */
-export const orderOf = (grid: Grid, row: number): string => `ord${(2 ** 32 + idWordOf(grid, row, 0)).toString(16)}x`;
+export const orderOf = (row: number): string => `ord${(2 ** 32 + idWordOf(row, 0)).toString(16)}x`;
 
-export const lineOf = (grid: Grid, row: number): string =>
-  `${isFailed(row) ? 'payment declined' : 'request served'} order=${orderOf(grid, row)} ms=${row % 700}`;
+export const lineOf = (row: number): string =>
+  `${isFailed(row) ? 'payment declined' : 'request served'} order=${orderOf(row)} ms=${row % 700}`;
 
 export const sampleOf = (pod: number, second: number): number => pod + ((second / sampleSeconds) % 1000);
 

@@ -1,9 +1,9 @@
 // Sends the month's rows by OTLP and remote write.
 import { WireWriter } from '@signaldb/otlp';
 import { encodeRemoteWrite, remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
-import { postUntilAccepted, protobufHeaders } from '../kit/sender.ts';
-import { committed } from '../kit/system.ts';
-import { waitFor } from '../subjects/wait-for.ts';
+import { postUntilAccepted, protobufHeaders } from '../../../bench/kit/sender.ts';
+import { committed } from '../../../bench/kit/system.ts';
+import { waitFor } from '../../../bench/subjects/wait-for.ts';
 import {
   day,
   durationUsOf,
@@ -38,7 +38,6 @@ export const commitEachRequest = {
 
 /** The rows of a tiny file have 80 attributes together, so the file has about 100 columns. */
 const attributesPerRow = 4;
-const denseRowsPerRequest = 20_000;
 
 const numbers = (count: number, first = 0): number[] => Array.from({ length: count }, (_, i) => first + i);
 
@@ -60,8 +59,7 @@ class RequestWriter extends WireWriter {
     });
   }
 
-  attributesOf(field: number, grid: Grid, row: number): void {
-    if (grid.isDense) return;
+  attributesOf(field: number, row: number): void {
     for (const n of numbers(attributesPerRow, attributesPerRow * (row % rowsPerTinyFile)))
       this.attribute(field, `app.field${n}`, `value-${row}`);
   }
@@ -74,7 +72,7 @@ class RequestWriter extends WireWriter {
 
   span(grid: Grid, row: number, depth: 0 | 1): void {
     this.message(1, () => {
-      for (let word = 0; word < 4; word++) this.fixed32(idWordOf(grid, row, word));
+      for (let word = 0; word < 4; word++) this.fixed32(idWordOf(row, word));
     });
     this.message(2, () => this.fixed64(row, 1 + depth));
     if (depth > 0) this.message(4, () => this.fixed64(row, 1));
@@ -82,7 +80,7 @@ class RequestWriter extends WireWriter {
     this.integerField(6, 2 + depth);
     this.time(7, timeUsOf(grid, row) + depth);
     this.time(8, timeUsOf(grid, row) + durationUsOf(row));
-    this.attributesOf(9, grid, row);
+    this.attributesOf(9, row);
     if (depth === 0 && isFailed(row)) this.message(15, () => this.integerField(3, 2));
   }
 
@@ -95,8 +93,8 @@ class RequestWriter extends WireWriter {
     this.message(2, () => {
       this.time(1, timeUsOf(grid, row));
       this.integerField(2, isFailed(row) ? 17 : 9);
-      this.message(5, () => this.text(1, lineOf(grid, row)));
-      this.attributesOf(6, grid, row);
+      this.message(5, () => this.text(1, lineOf(row)));
+      this.attributesOf(6, row);
     });
   }
 }
@@ -109,7 +107,7 @@ export interface Target {
   readonly tenant: string;
 }
 
-export function sendRows(target: Target, signal: Signal, grid: Grid, rows: readonly number[]): Promise<void> {
+function sendRows(target: Target, signal: Signal, grid: Grid, rows: readonly number[]): Promise<void> {
   const out = new RequestWriter();
   for (const [pod, own] of Map.groupBy(rows, podOf))
     out.message(1, () => {
@@ -158,13 +156,4 @@ export async function sendDay(target: Target, month: Month, daysAgo: number): Pr
       postUntilAccepted(`${target.tempoUrl}/api/v1/write`, headers, encodeRemoteWrite(series, 1)),
     );
   await Promise.all([sendFiles('traces'), sendFiles('logs'), written]);
-}
-
-/** Sends the hours at the full rate, the oldest rows first. */
-export async function sendDense(target: Target, month: Month, signal: Signal): Promise<void> {
-  const [, grid] = gridsOf(month, signal);
-  for (let after = grid.count; after > 0; after -= denseRowsPerRequest) {
-    const first = Math.max(0, after - denseRowsPerRequest);
-    await sendRows(target, signal, grid, numbers(after - first, first).reverse());
-  }
 }
