@@ -59,7 +59,7 @@ export {
 } from './middleware/tracing.ts';
 export type { ClientTls } from './network/client-tls.ts';
 export { addFlightService, type FlightServerOptions } from './network/flight-server.ts';
-export type { LaneSettings } from './network/lane-pool.ts';
+export type { StreamPoolSettings } from './network/stream-pool.ts';
 export type {
   CallContext,
   FlightAction,

@@ -1,6 +1,6 @@
 export { type ReadBodyOptions, readBody } from './calls/http-body.ts';
-export type { LaneOptions } from './calls/lanes.ts';
 export type { ServiceOptions } from './calls/method.ts';
+export type { PooledStreamOptions } from './calls/pooled-streams.ts';
 export { type HeldRequest, RequestMemory, type RequestMemoryOptions } from './calls/request-memory.ts';
 export type { CallReport, Interceptor, ServerCall } from './calls/server-call.ts';
 export type {
@@ -24,9 +24,9 @@ export { createGrpcServer, type GrpcServer, type GrpcServerOptions } from './ser
 export { type Health, ServingStatus } from './services/health.ts';
 export { Decompressor } from './wire/compression.ts';
 export { GrpcError } from './wire/grpc-error.ts';
-export { encodeLaneRequest, isEndOfCall, lanePath, laneRequestBytesMax } from './wire/lane-messages.ts';
 export { MessageDecoder, type PaddingOf } from './wire/message-decoder.ts';
 export { type Serialized, serializedBytes, writeMessage } from './wire/message-encoder.ts';
 export { Metadata, type MetadataValue } from './wire/metadata.ts';
 export { percentDecode } from './wire/percent-encoding.ts';
+export { encodePooledRequest, isEndOfCall, pooledRequestBytesMax, pooledStreamPath } from './wire/pooled-calls.ts';
 export { isStatus, Status, statusName } from './wire/status.ts';

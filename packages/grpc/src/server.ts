@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { Call, type CallContext } from './calls/call.ts';
-import { type LaneOptions, Lanes } from './calls/lanes.ts';
 import { MethodTable, type ServiceOptions } from './calls/method.ts';
+import { type PooledStreamOptions, PooledStreams } from './calls/pooled-streams.ts';
 import { RequestMemory } from './calls/request-memory.ts';
 import { baseHeaders, trailersOnly } from './calls/responses.ts';
 import type { CallReport, Interceptor } from './calls/server-call.ts';
@@ -26,8 +26,8 @@ import { reflectionServices } from './services/reflection.ts';
 import { statusTrailers } from './wire/call-status.ts';
 import { Decompressor } from './wire/compression.ts';
 import { GrpcError } from './wire/grpc-error.ts';
-import { lanePath } from './wire/lane-messages.ts';
 import { Metadata } from './wire/metadata.ts';
+import { pooledStreamPath } from './wire/pooled-calls.ts';
 import { Status } from './wire/status.ts';
 
 export interface GrpcServerOptions {
@@ -61,7 +61,7 @@ export interface GrpcServerOptions {
   /** Called before each call, when its headers have arrived. No message is read before they have accepted the call. */
   readonly interceptors?: readonly Interceptor[];
   /** Lets clients of `@signaldb/flight` make one call after another on an open stream. Default: they can't. */
-  readonly lanes?: LaneOptions | undefined;
+  readonly lanes?: PooledStreamOptions | undefined;
   /** Called when a call has ended. */
   readonly onCallEnd?: (report: CallReport) => void;
 }
@@ -120,7 +120,7 @@ class Http2GrpcServer implements GrpcServer {
   readonly #methods: MethodTable;
   readonly #context: CallContext;
   readonly #listener: Listener;
-  readonly #lanes: Lanes | undefined;
+  readonly #pooledStreams: PooledStreams | undefined;
   readonly #calls = new Set<Call>();
   readonly #closing = new AbortController();
   #isOnLoopback = false;
@@ -146,7 +146,7 @@ class Http2GrpcServer implements GrpcServer {
       decompressor: new Decompressor(limits.receiveMessageBytesMax, limits.names.receiveMessageBytesMax),
       onCallEnd: options.onCallEnd,
     };
-    this.#lanes = options.lanes && new Lanes(options.lanes, this.#methods, this.#context);
+    this.#pooledStreams = options.lanes && new PooledStreams(options.lanes, this.#methods, this.#context);
     this.#listener = new Listener({
       limits,
       logger,
@@ -210,12 +210,12 @@ class Http2GrpcServer implements GrpcServer {
   async #close(graceMs: number, graceAfter: Promise<unknown> | undefined): Promise<void> {
     this.#closing.abort(new GrpcError(Status.UNAVAILABLE, 'The server is closing'));
     this.#health?.close();
-    this.#lanes?.close();
+    this.#pooledStreams?.close();
     const done = this.#listener.close();
     if (graceAfter) await Promise.race([done, graceAfter.catch(() => {})]);
     const timer = setTimeout(() => {
       for (const call of this.#calls) call.cancel(new GrpcError(Status.UNAVAILABLE, 'The server is closing'));
-      // Writing the statuses takes one or two turns of the event loop.
+      // Writing the statuses takes one or two iterations of the event loop.
       setTimeout(() => this.#listener.destroy(), 50);
     }, graceMs);
     await done;
@@ -253,7 +253,7 @@ class Http2GrpcServer implements GrpcServer {
       return;
     }
     const path = headers[':path'] as string;
-    const method = path === lanePath ? this.#lanes?.method : this.#methods.get(path);
+    const method = path === pooledStreamPath ? this.#pooledStreams?.method : this.#methods.get(path);
     const refusal = method
       ? this.#refusal(headers['content-type'] as string)
       : unimplemented(this.#methods.missing(path));

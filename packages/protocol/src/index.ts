@@ -318,9 +318,9 @@ export {
 export {
   type AdmitRequest,
   admitSeries,
-  agreeOnCut,
+  agreeOnRejection,
   type CardinalityLimit,
-  type ProposedCut,
+  type ProposedRejection,
   shareUsage,
   tenantLimitsKey,
   type UsageRecord,

@@ -14,7 +14,6 @@ import type { Catalog } from '@signaldb/iceberg';
 import { partsKey, partsVersion, relayKey, responsesKey } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { everyTick, orAfter } from '@signaldb/runtime/async';
-import { createAdmission } from './admission.ts';
 import { Arrivals } from './arrivals.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
@@ -56,6 +55,7 @@ import { openDiskReserve } from './wal/disk-reserve.ts';
 import { KnownWrites } from './wal/known-writes.ts';
 import { mendLog, missingRecords } from './wal/mend-log.ts';
 import { startLogTrimmer } from './wal/trim-log.ts';
+import { createWalRegistration } from './wal-registration.ts';
 
 export interface AcceptorDeps extends ServiceDeps {
   readonly config: AcceptorSettings;
@@ -85,7 +85,7 @@ export interface Acceptor {
 }
 
 /** How long starting waits until writes are accepted. */
-const admissionWaitMs = 1000;
+const registrationWaitMs = 1000;
 /** How long a new acceptor isn't ready because it doesn't reach a writer. Network policies may not know it yet. */
 const firstWriterMsMax = 10_000;
 /** How long write streams have for their last acknowledgements, after the WAL is drained. */
@@ -125,8 +125,8 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
   try {
     const wal = await openAcceptorLog({ config, dataDir, logger, metrics, now, fail });
     const log = opened.add('log', wal.log);
-    const admission = createAdmission({ log, controlPlane, membership, logger });
-    const cluster = { membership, clients, admission };
+    const registration = createWalRegistration({ log, controlPlane, membership, logger });
+    const cluster = { membership, clients, registration };
     const limits = batchLimits(config);
     const rejections = new Rejections(deps.metrics);
     const seriesLimit: SeriesLimit = opened.add(
@@ -171,7 +171,14 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       'floods',
       everyTick(1000 * tickSeconds, () => floods.tick()),
     );
-    const reserveOptions = { dataDir, log, sender, admitted: admission.admitted, hasWriter: Boolean(inproc), logger };
+    const reserveOptions = {
+      dataDir,
+      log,
+      sender,
+      registered: registration.registered,
+      hasWriter: Boolean(inproc),
+      logger,
+    };
     const reserve = opened.add('reserve', await openDiskReserve(reserveOptions));
     const earliest = inproc ? undefined : new EarliestTimes();
     earliest?.committed(log.trimmedLsn);
@@ -241,7 +248,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       logEnds({ log, live, acknowledge, sender, membership, copies, earliest }, tenant);
     const trimmer = opened.add(
       'trimmer',
-      startLogTrimmer({ sender, log, admitted: admission.admitted, copies, logger }),
+      startLogTrimmer({ sender, log, registered: registration.registered, copies, logger }),
     );
     // Without keys, a request whose owner fails to respond could be stored twice.
     const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
@@ -339,12 +346,12 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       if (await mendLog({ log, logger, signal })) coverage?.found(log.durableLsn);
     };
     const mayHaveCopies = copies !== undefined && log.nextLsn > 1;
-    opened.add('admission', admission).request(mayHaveCopies ? mend : undefined);
+    opened.add('registration', registration).request(mayHaveCopies ? mend : undefined);
     copies?.start();
     if (copies) opened.add('copies', copies);
-    let isAdmitted = false;
-    const opening = Promise.all([admission.admitted.then(drops.load), membership.clock.known]).then(() => {
-      isAdmitted = true;
+    let isRegistered = false;
+    const opening = Promise.all([registration.registered.then(drops.load), membership.clock.known]).then(() => {
+      isRegistered = true;
       append.open();
       const records = missingRecords(log);
       if (records === 0) return;
@@ -358,13 +365,13 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       'acceptor.log',
       async () => (await refusals.logProblem()) ?? (inproc ? undefined : reserve.problem()),
     );
-    // Once admitted, an acceptor accepts writes even while the control plane is away.
+    // Once registered, an acceptor accepts writes even while the control plane is away.
     let awaitsWriter = !inproc;
     void Promise.race([sender.opened, pause(firstWriterMsMax, undefined, { ref: false })]).then(() => {
       awaitsWriter = false;
     });
     readiness.add('acceptor.writes', () => {
-      if (!isAdmitted) return 'the control plane does not know this acceptor yet';
+      if (!isRegistered) return 'the control plane does not know this acceptor yet';
       if (awaitsWriter && membership.services('writer').length > 0) return 'connecting to a writer';
       return coverage?.problem();
     });
@@ -380,7 +387,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     // Usually the control plane answers at once, so that the first write is accepted. Otherwise writes are refused
     // until it answers.
-    await orAfter(opening, admissionWaitMs);
+    await orAfter(opening, registrationWaitMs);
     logger.info({ ...ports, logId: log.id }, 'the acceptor is listening');
 
     const isCommitted = () => progress.reached('iceberg_committed') >= log.nextLsn - 1;

@@ -107,7 +107,7 @@ export function openDropRules(options: DropRulesOptions): DropRules {
     const recent = byTenant.get(tenant)?.filter((rule) => rule.signal === signal && appliesToRetries(rule));
     if (!recent?.length) return write;
     const identity = write.bodyIdentity();
-    // Writers recognize a retry only if limits cut it like the first attempt, so it needs the same rules.
+    // Writers recognize a retry only if limits reject the same series as in the first attempt, so it needs the same rules.
     const earlier = options.attemptOf(tenant, identity);
     const rules = recent.filter((rule) =>
       earlier ? ruleIdsIn(earlier).includes(rule.id) : isDropping(rule, membership.clock.now()),

@@ -1,5 +1,5 @@
 import { type Access, defaultTenant, tenantHeader } from '@signaldb/access';
-import { type RequestMetrics, serverLanes } from '@signaldb/cluster';
+import { type RequestMetrics, serverStreamPool } from '@signaldb/cluster';
 import { addFlightService, type FlightService } from '@signaldb/flight';
 import { createGrpcServer, type GrpcServer, type HttpHandler, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
@@ -97,7 +97,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
   const otlpHttp = createGrpcServer({ ...common, limits, http1, browserGuard });
   const flight = createGrpcServer({
     ...common,
-    lanes: serverLanes(access.clusterKey),
+    lanes: serverStreamPool(access.clusterKey),
     limits: {
       receiveMessageBytesMax: flightMessageBytesMax,
       // The greatest message, with room for others beside it.

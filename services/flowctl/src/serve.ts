@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { type Access, openAccess, storeAuditRecords } from '@signaldb/access';
-import { ClusterKey, type ControlPlane, createRequestMetrics, serverLanes } from '@signaldb/cluster';
+import { ClusterKey, type ControlPlane, createRequestMetrics, serverStreamPool } from '@signaldb/cluster';
 import { addFlightService } from '@signaldb/flight';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
@@ -162,7 +162,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
       onCallEnd: requests.callEnded,
       collectGarbage: youngGarbageCollector(),
       interceptors: [members.interceptor],
-      lanes: serverLanes(access.clusterKey),
+      lanes: serverStreamPool(access.clusterKey),
       limits: { receiveMessageBytesMax: requestBytesMax, requestBytesMax: 4 * requestBytesMax },
       ...(tls && { tls }),
     });

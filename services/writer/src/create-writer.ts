@@ -29,12 +29,12 @@ import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
 import { backlogFigures, watchBacklog } from './maintenance/scheduling/backlog.ts';
-import { maintainerMetadata, maintainerOf, type Turn, turnOf } from './maintenance/scheduling/maintainer.ts';
+import { maintainerMetadata, maintainerOf, type Shard, shardOf } from './maintenance/scheduling/maintainer.ts';
 import { startMaintenance } from './maintenance/scheduling/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
+import { BackPressure } from './pacing/back-pressure.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
 import { CommitSlots } from './pacing/commit-slots.ts';
-import { Crowding } from './pacing/crowding.ts';
 import { Overload } from './pacing/overload.ts';
 import { type HandOver, watchHandOver } from './receive/hand-over.ts';
 import { LogRegistry } from './receive/log-registry.ts';
@@ -162,7 +162,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       setAsideFiles: new SetAsideFiles(store, (hasAny) => copies?.noteSetAside(hasAny)),
       memory: new ByteBudget(config.memoryBytesMax),
       overload: new Overload(),
-      crowding: new Crowding(0.4 * config.memoryBytesMax),
+      backPressure: new BackPressure(0.4 * config.memoryBytesMax),
       guard: memory.guard,
       hasAcceptor: inproc !== undefined,
       mergeMemory: new ByteBudget(config.mergeBytesMax),
@@ -221,7 +221,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         tables,
         dataDir,
         isOwn: isMaintained,
-        turnOf: ownTurn,
+        shardOf: ownShard,
         tablesAtOnce,
       }),
     );
@@ -325,7 +325,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     return chosen === undefined || chosen.serviceId === membership?.serviceId;
   }
 
-  function ownTurn(table: string): Turn | undefined {
-    return membership && turnOf(membership.services('writer'), membership.serviceId, table);
+  function ownShard(table: string): Shard | undefined {
+    return membership && shardOf(membership.services('writer'), membership.serviceId, table);
   }
 }

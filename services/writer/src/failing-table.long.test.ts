@@ -164,7 +164,7 @@ describe('a table that keeps failing does not hold up others', () => {
     await sendTraces(stream, 1);
     stream.send(numbers('away', uuid, 2));
     await sendTraces(stream, 3);
-    while ((await harness.marks('default', 'traces').catch(() => ({}) as never)).a?.lsn !== 3)
+    while ((await harness.committedLsns('default', 'traces').catch(() => ({}) as never)).a?.lsn !== 3)
       await new Promise((resolve) => setTimeout(resolve, 20));
     expect(stream.acks.filter(({ level }) => level === 'iceberg_committed').at(-1)?.lsn ?? 1).toBe(1);
     isAway = false;
@@ -192,7 +192,7 @@ describe('a table that can not be reached', () => {
     for (let lsn = 3; lsn <= 1000; lsn++) stream.send(numbers('away', uuid, lsn));
     await sendTraces(stream, 1001);
     await stream.acknowledged(1001, 'memory');
-    while ((await harness.marks('default', 'traces')).a?.lsn !== 1001)
+    while ((await harness.committedLsns('default', 'traces')).a?.lsn !== 1001)
       await new Promise((resolve) => setTimeout(resolve, 20));
     expect((await setAsideRows()).length).toBeGreaterThan(0);
   });

@@ -11,9 +11,9 @@ import type { SortDatabase } from './files/sort-database.ts';
 import type { Heads } from './head/heads.ts';
 import type { KeyIndexes } from './keys/key-indexes.ts';
 import type { WriterMetrics } from './metrics.ts';
+import type { BackPressure } from './pacing/back-pressure.ts';
 import type { ByteBudget } from './pacing/byte-budget.ts';
 import type { CommitSlots } from './pacing/commit-slots.ts';
-import type { Crowding } from './pacing/crowding.ts';
 import type { Overload } from './pacing/overload.ts';
 import type { Successes } from './pacing/retry-budget.ts';
 import type { RecentBatches } from './recent/recent-batches.ts';
@@ -52,7 +52,7 @@ export interface WriterContext {
   /** Memory for received rows that aren't in a hot file yet, and for what is known of the uncommitted ones. */
   readonly memory: ByteBudget;
   /** The part of that memory which waits for the encoder. */
-  readonly crowding: Crowding;
+  readonly backPressure: BackPressure;
   /** What acceptors have said about their load. */
   readonly overload: Overload;
   /** Says when the memory of the whole process is short. */

@@ -23,7 +23,7 @@ export function limitDial(socket: Socket, host: string, msMax = dialMsMax): void
     if (socket.connecting) socket.destroy(Object.assign(error, { code: dialTimeoutCode }));
   };
   const start = () => {
-    // If this process was busy, the connection may be waiting in the next turn of the event loop.
+    // If this process was busy, the connection may be waiting in the next iteration of the event loop.
     const timer = setTimeout(() => setImmediate(end), msMax).unref();
     socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
   };

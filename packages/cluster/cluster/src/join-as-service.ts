@@ -6,10 +6,10 @@ import type { ArrowMeter } from './arrow/arrow-meter.ts';
 import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { createFlightClients, type FlightClients } from './flight-clients.ts';
-import { clientLanes } from './lanes.ts';
 import { createMembership, type Membership, type MembershipLogger } from './membership.ts';
 import { addMembershipMetrics } from './membership-metrics.ts';
 import { ownCertificate } from './own-certificate.ts';
+import { clientStreamPool } from './pooled-streams.ts';
 
 /** What a service registers, once it listens. */
 export interface ServiceRegistration {
@@ -84,7 +84,7 @@ export function prepareService(role: string, options: ServiceOptions): PreparedS
   const clients = createFlightClients({
     membership,
     clusterKey,
-    lanes: clientLanes(role, clusterKey),
+    lanes: clientStreamPool(role, clusterKey),
     ...ownCertificate(tls),
     ...(inproc && { inproc }),
     ...(keepAliveMs !== undefined && { keepAliveMs }),

@@ -39,7 +39,7 @@ export function createRequestMetrics(service: string, metrics: Metrics, logger: 
     labels: ['service', 'protocol', 'route', 'status'],
     buckets: secondsBuckets,
   });
-  const onLanes = metrics.counter({
+  const pooledRequests = metrics.counter({
     name: 'signaldb_lane_requests_total',
     help: 'Requests of other services that reused an open stream',
     labels: ['service'],
@@ -64,8 +64,8 @@ export function createRequestMetrics(service: string, metrics: Metrics, logger: 
   return {
     answered,
     failed,
-    callEnded({ path, code, details, durationMs, isOnLane }) {
-      if (isOnLane) onLanes.inc({ service });
+    callEnded({ path, code, details, durationMs, isPooled }) {
+      if (isPooled) pooledRequests.inc({ service });
       const status = statusName(code);
       answered({ protocol: 'grpc', route: path, status, seconds: durationMs / 1000 });
       if (serverFailures.has(code)) failed({ route: path, status, reason: details });

@@ -3,7 +3,7 @@ import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Logger, MemoryBudget, Metrics, Readiness, Shutdown, TlsMaterial } from '@signaldb/runtime';
 import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
-import { serverLanes } from './lanes.ts';
+import { serverStreamPool } from './pooled-streams.ts';
 import { createRequestMetrics } from './request-metrics.ts';
 
 /** What every service gets from its process. */
@@ -51,7 +51,7 @@ export async function serveFlight(
   const server = createGrpcServer({
     logger,
     onCallEnd: createRequestMetrics(role, metrics, logger).callEnded,
-    lanes: access && serverLanes(access.clusterKey),
+    lanes: access && serverStreamPool(access.clusterKey),
     collectGarbage: youngGarbageCollector(),
     ...(tls && { tls }),
     ...(receiveMessageBytesMax && { limits: { receiveMessageBytesMax } }),

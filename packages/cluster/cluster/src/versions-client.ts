@@ -2,9 +2,9 @@ import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { callAction, currentVersions, type Versions, type VersionsRequest } from '@signaldb/protocol';
 import type { ChannelOptions } from './control-plane-channel.ts';
 import { limitDial } from './dial.ts';
-import { clientLanes, clusterHeaders } from './lanes.ts';
+import { clientStreamPool, clusterHeaders } from './pooled-streams.ts';
 
-/** Calls `currentVersions`. Every query does, so it uses lanes, which the control plane's other calls don't. */
+/** Calls `currentVersions`. Every query does, so it uses pooled streams, which the control plane's other calls don't. */
 export class VersionsClient {
   readonly #options: Omit<ChannelOptions, 'address'>;
   #client: FlightClient | undefined;
@@ -18,7 +18,7 @@ export class VersionsClient {
     const { tls, clusterKey, timeoutMs } = this.#options;
     if (this.#client?.location !== location) this.close();
     this.#client ??= connectFlight(location, {
-      lanes: clientLanes('querier', clusterKey),
+      lanes: clientStreamPool('querier', clusterKey),
       onSocket: limitDial,
       ...(tls && { tls }),
     });

@@ -20,9 +20,9 @@ import {
 import { flightMethods } from './flight-methods.ts';
 import { Http2Call, type RunningCall } from './http2-call.ts';
 import type { Http2Link } from './http2-link.ts';
-import { LanePool, type LaneSettings } from './lane-pool.ts';
 import { sendRequests } from './request-writer.ts';
 import { ResponseStream } from './response-stream.ts';
+import { StreamPool, type StreamPoolSettings } from './stream-pool.ts';
 
 export interface GrpcClientSettings {
   readonly compression?: Compression | undefined;
@@ -32,7 +32,7 @@ export interface GrpcClientSettings {
   /** The greatest size of a received message. Default: unlimited. */
   readonly maxMessageBytes?: number | undefined;
   /** The calls that reuse open streams. Default: none. */
-  readonly lanes?: LaneSettings | undefined;
+  readonly lanes?: StreamPoolSettings | undefined;
 }
 
 /** The only request of a call, or a stream of them. */
@@ -50,7 +50,7 @@ export function grpcClient(location: string, link: Http2Link, settings: GrpcClie
   const { compression, limits, maxMessageBytes, lanes } = settings;
   const bufferBytesMax = settings.bufferBytesMax ?? 8 << 20;
   const calls = new Set<RunningCall>();
-  const pool = lanes && new LanePool(link, { ...lanes, maxMessageBytes, paddingOf: paddingForBody });
+  const pool = lanes && new StreamPool(link, { ...lanes, maxMessageBytes, paddingOf: paddingForBody });
   const pooledPaths = new Set<string>(lanes?.calls.map((name) => flightMethods[name].path));
   let isClosed = false;
 

@@ -12,7 +12,7 @@ export interface ItemKind<T> {
  * If the source and the reader are always ready, timers and sockets would never run. So the loop yields after this
  * time.
  */
-const turnMs = 5;
+const sliceMs = 5;
 const itemsBetweenLooks = 64;
 
 /**
@@ -30,12 +30,12 @@ export async function pump<T>(
     iterator.return?.().catch(() => {});
   };
   signal.addEventListener('abort', stop, { once: true });
-  let turnEnds = performance.now() + turnMs;
+  let sliceEndMs = performance.now() + sliceMs;
   try {
     for (let items = 1; ; items++) {
-      if (items % itemsBetweenLooks === 0 && performance.now() > turnEnds) {
+      if (items % itemsBetweenLooks === 0 && performance.now() > sliceEndMs) {
         await setImmediate();
-        turnEnds = performance.now() + turnMs;
+        sliceEndMs = performance.now() + sliceMs;
       }
       const { done, value } = await iterator.next();
       if (done) return;

@@ -8,8 +8,8 @@ import type { GrpcLogger } from '../logger.ts';
 import { statusTrailers, toGrpcError } from '../wire/call-status.ts';
 import { chooseEncoding, type Decompressor, parseEncoding, type RequestEncoding } from '../wire/compression.ts';
 import { GrpcError } from '../wire/grpc-error.ts';
-import { lanePath } from '../wire/lane-messages.ts';
 import { Metadata } from '../wire/metadata.ts';
+import { pooledStreamPath } from '../wire/pooled-calls.ts';
 import { Status } from '../wire/status.ts';
 import { parseTimeoutMs } from '../wire/timeout.ts';
 import type { BoundMethod } from './method.ts';
@@ -41,7 +41,7 @@ export class Call implements ServerCall {
   readonly peerCertificate: X509Certificate | undefined;
   readonly deadline: Date | undefined;
   compress = false;
-  /** That of the method. A lane has that of the call that it carries. */
+  /** That of the method. A pooled stream has that of the call that it carries. */
   errorMetadata: BoundMethod['errorMetadata'] | undefined;
   readonly #context: CallContext;
   readonly #stream: ServerHttp2Stream;
@@ -96,7 +96,7 @@ export class Call implements ServerCall {
       onEnded: onFailure,
     });
     this.#requests = new Requests(stream, limits, this.#held, pacer, bufferBytes, onFailure, method.definition);
-    this.#responses = new Responses(stream, limits.sendBufferBytes, this.path === lanePath);
+    this.#responses = new Responses(stream, limits.sendBufferBytes, this.path === pooledStreamPath);
     const timeoutMs =
       headers['grpc-timeout'] === undefined ? undefined : parseTimeoutMs(headers['grpc-timeout'] as string);
     if (timeoutMs !== undefined) this.deadline = new Date(Date.now() + Math.min(timeoutMs, 8e14));
@@ -388,8 +388,8 @@ export class Call implements ServerCall {
   }
 
   #report(code: number, details: string): void {
-    // The calls on a lane are reported instead of the lane.
-    if (!this.#context.onCallEnd || this.path === lanePath) return;
+    // The calls on a pooled stream are reported instead of the stream.
+    if (!this.#context.onCallEnd || this.path === pooledStreamPath) return;
     const { path, peer } = this;
     const { messages: requestMessages, bytes: requestBytes } = this.#requests;
     const { messages: responseMessages, bytes: responseBytes } = this.#responses;

@@ -56,5 +56,5 @@ export interface CallReport {
   readonly responseMessages: number;
   readonly responseBytes: number;
   /** Set if the call has reused an open stream. */
-  readonly isOnLane?: boolean;
+  readonly isPooled?: boolean;
 }

@@ -14,8 +14,8 @@ import type { GrpcLogger } from '../logger.ts';
 import { EagerSocket } from './eager-socket.ts';
 import { keepReading } from './keep-reading.ts';
 import { PingGuard } from './ping-guard.ts';
+import { requestQueue } from './request-queue.ts';
 import { RequestRate } from './request-rate.ts';
-import { requestTurns } from './request-turns.ts';
 
 /** Settings for checking and ending connections. */
 export interface KeepAlive {
@@ -133,7 +133,7 @@ export class Connection {
           start();
           return;
         }
-        if (this.#requestRate.count() <= limits.unknownClientStreamsMax) requestTurns.take(this, start);
+        if (this.#requestRate.count() <= limits.unknownClientStreamsMax) requestQueue.take(this, start);
         else this.#calm(tooManyRequests);
       },
     );
@@ -148,7 +148,7 @@ export class Connection {
 
   /** Whether the connection has no calls, and no requests that wait for their turn. */
   get isIdle(): boolean {
-    return this.#streams === 0 && !requestTurns.isWaiting(this);
+    return this.#streams === 0 && !requestQueue.isWaiting(this);
   }
 
   /**
@@ -164,7 +164,7 @@ export class Connection {
     if (!this.#session.destroyed)
       this.#session.settings({ initialWindowSize: streamWindowBytes, maxConcurrentStreams: streamsPerConnectionMax });
     // The accepted request comes first.
-    process.nextTick(() => requestTurns.startAll(this));
+    process.nextTick(() => requestQueue.startAll(this));
   }
 
   /**
@@ -216,7 +216,7 @@ export class Connection {
   #release(): void {
     for (const timer of this.#timers) clearTimeout(timer);
     clearTimeout(this.#unanswered);
-    requestTurns.cancelAll(this);
+    requestQueue.cancelAll(this);
   }
 
   #ping(timeoutMs: number): void {

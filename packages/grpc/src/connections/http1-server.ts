@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { GrpcLimits } from '../limits.ts';
 import { asksForWebSocket } from './browser-guard.ts';
 import type { HttpHandler } from './http2-other.ts';
-import { requestTurns } from './request-turns.ts';
+import { requestQueue } from './request-queue.ts';
 
 /** How many requests of a connection may wait. Few clients send any before they have the answer to the one before. */
 const waitingMax = 1000;
@@ -66,7 +66,7 @@ export class Http1Server {
           if (!socket.destroyed) handler(request, response);
         };
         // Clients may send requests without waiting for answers.
-        if (requestTurns.take(socket, start) > waitingMax) socket.destroy();
+        if (requestQueue.take(socket, start) > waitingMax) socket.destroy();
       },
     );
     if (webSockets) this.#server.on('upgrade', (request, _, head) => this.#upgrade(handler, request, head));
@@ -81,7 +81,7 @@ export class Http1Server {
     this.#requests.set(socket, 0);
     socket.once('close', () => {
       this.#requests.delete(socket);
-      requestTurns.cancelAll(socket);
+      requestQueue.cancelAll(socket);
     });
     this.#server.emit('connection', socket);
     socket.resume();

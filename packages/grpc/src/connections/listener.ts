@@ -7,7 +7,7 @@ import type { HttpHandler } from './http2-other.ts';
 import { stopReading } from './keep-reading.ts';
 import { cancellationsIn, detectProtocol, type Protocol } from './protocol-detection.ts';
 import { answers, refuseSocket } from './refused-socket.ts';
-import { takeReadTurn } from './request-turns.ts';
+import { queueRead } from './request-queue.ts';
 import { type BytePacer, connectionBytes } from './young-garbage.ts';
 
 /** Certificates and other options of node:tls. The server itself sets the protocols. */
@@ -38,7 +38,7 @@ const backlog = 4096;
  * waits 40 ms for the client's acknowledgement.
  */
 const tcpOptions = { keepAlive: true, keepAliveInitialDelay: 60_000, noDelay: true };
-/** A connection over HTTP/2 whose first bytes are more than this waits for its turn, see `takeReadTurn`. */
+/** A connection over HTTP/2 whose first bytes are more than this waits for its turn, see `queueRead`. */
 const firstBytesMax = 4096;
 /** The frame with which a server begins, here without any settings. */
 const emptySettings = Buffer.from('000000040000000000', 'hex');
@@ -181,7 +181,7 @@ export class Listener {
       else refuseSocket(socket, answers.grpcOnly);
       return;
     }
-    if (socket.readableLength > firstBytesMax) takeReadTurn(() => this.#serveHttp2(socket));
+    if (socket.readableLength > firstBytesMax) queueRead(() => this.#serveHttp2(socket));
     else this.#serveHttp2(socket);
   }
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { startReading, stopReading } from './keep-reading.ts';
-import { takeReadTurn } from './request-turns.ts';
+import { queueRead } from './request-queue.ts';
 
 /** The shortest time for which a connection isn't read. */
 const pauseMsMin = 100;
@@ -17,9 +17,9 @@ export class RequestRate {
   /** By how many requests the client was ahead of the rate at the time `#countedAtMs`. */
   #ahead = 0;
   #countedAtMs = 0;
-  /** How many requests have begun in this turn of the event loop. */
+  /** How many requests have begun in this iteration of the event loop. */
   #begun = 0;
-  /** Whether reading was stopped in this turn. */
+  /** Whether reading was stopped in this iteration. */
   #isStopped = false;
   #pause: NodeJS.Timeout | undefined;
 
@@ -29,9 +29,9 @@ export class RequestRate {
     this.#perSecondMax = perSecondMax;
   }
 
-  /** Counts a request that has begun. Returns how many have begun in this turn of the event loop. */
+  /** Counts a request that has begun. Returns how many have begun in this iteration of the event loop. */
   count(): number {
-    if (this.#begun++ === 0) this.#beginTurn();
+    if (this.#begun++ === 0) this.#beginIteration();
     this.#ahead++;
     if (this.#ahead > this.#perSecondMax && !this.#isStopped) {
       this.#isStopped = true;
@@ -41,7 +41,7 @@ export class RequestRate {
     return this.#begun;
   }
 
-  #beginTurn(): void {
+  #beginIteration(): void {
     setImmediate(() => {
       this.#begun = 0;
       this.#isStopped = false;
@@ -58,7 +58,7 @@ export class RequestRate {
     // Hundreds of requests may have arrived in one piece.
     const leftMs = (this.#aheadNow() / this.#perSecondMax - 1) * 1000;
     if (leftMs > 0) this.#pause = setTimeout(() => this.#endPause(), leftMs).unref();
-    else takeReadTurn(() => this.lift());
+    else queueRead(() => this.lift());
   }
 
   /** Continues to read. */

@@ -16,7 +16,7 @@ export type RequestEncoding = Encoding | 'zstd';
 // ratio of about 1000, this blocks the event loop for a few milliseconds.
 const syncBytesMax = 4 << 10;
 const concurrentMax = 4;
-// zlib returns its output in pieces, each of which takes a turn of the event loop. With this assumed ratio, one piece
+// zlib returns its output in pieces, each of which takes an iteration of the event loop. With this assumed ratio, one piece
 // usually suffices.
 const usualRatio = 10;
 const chunkBytesMin = 16 << 10;

@@ -69,8 +69,8 @@ export type AdmitRequest = Content<typeof admitSeries.request>;
 /** For each pass over a request, the positions of the fields that it removes. Empty if the request stays whole. */
 const cut = z.array(z.array(count));
 
-/** Proposes how the limit of live series cuts a request. The result is the cut that the other acceptor applies to it. */
-export const agreeOnCut = defineAction({
+/** Proposes which series of a request the limit of live series rejects. The result has those that the other acceptor rejects. */
+export const agreeOnRejection = defineAction({
   type: 'agree_on_cut',
   description: 'decides which deltas of a request all acceptors reject',
   request: requestMessage(
@@ -80,4 +80,4 @@ export const agreeOnCut = defineAction({
   ),
   result: answerMessage('agreed cut', fields({ cut, isLogged: z.boolean() })),
 });
-export type ProposedCut = Content<typeof agreeOnCut.request>;
+export type ProposedRejection = Content<typeof agreeOnRejection.request>;

@@ -94,7 +94,7 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
   /** Since when the first holder has been expected. */
   let formingSinceMs: number | undefined;
   /** The last record on disk at each of the last ticks. */
-  const marks: number[] = [];
+  const recentLsns: number[] = [];
   let isClosed = false;
 
   const holdersNow = () => recorded?.holders ?? [];
@@ -153,10 +153,10 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
 
   /** Holders stay as long as possible. Other acceptors take free places. */
   function choose(): string[] {
-    const rest = candidates();
-    const chosen = rest.filter((id) => holdersNow().includes(id)).slice(0, o.copies);
+    const available = candidates();
+    const chosen = available.filter((id) => holdersNow().includes(id)).slice(0, o.copies);
     while (chosen.length < o.copies) {
-      const left = rest.filter((id) => !chosen.includes(id));
+      const left = available.filter((id) => !chosen.includes(id));
       const next = rendezvous(logId, left, (id) => id);
       if (next === undefined) break;
       chosen.push(next);
@@ -256,8 +256,8 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
   }
 
   function review(): void {
-    marks.push(o.durableLsn());
-    const nearLsn = marks.length > nearTicks ? marks.shift()! : marks[0]!;
+    recentLsns.push(o.durableLsn());
+    const nearLsn = recentLsns.length > nearTicks ? recentLsns.shift()! : recentLsns[0]!;
     avoidStalled(nearLsn);
     const chosen = choose();
     keepSenders(chosen);

@@ -5,7 +5,6 @@ import { type LogEnd, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import { aborted, retry } from '@signaldb/runtime/async';
 import { type Log, type LogRecord, openLog } from '@signaldb/wal';
-import { lostLsnsOf } from '../admission.ts';
 import { type Forwarder, startForwarder } from '../forward/forwarder.ts';
 import type { BatchLimits, Chunk } from '../forward/live-buffer.ts';
 import { createProgress } from '../forward/progress.ts';
@@ -13,6 +12,7 @@ import { replay, waitingForCopies } from '../forward/replay.ts';
 import type { AcceptorMetrics } from '../metrics.ts';
 import { recordKinds } from '../wal/log-record.ts';
 import { isDamaged, missingRecords } from '../wal/mend-log.ts';
+import { lostLsnsOf } from '../wal-registration.ts';
 import { findPieces } from './find-pieces.ts';
 
 /** A replay rejects nothing. This only bounds the memory for the numbers of series that aren't live. */
@@ -96,7 +96,7 @@ export async function recoverLog(o: RecoverLogOptions): Promise<number> {
     const started = startForwarder({
       log,
       controlPlane,
-      admitted: Promise.resolve(),
+      registered: Promise.resolve(),
       lostLsns: () => lostLsns,
       coverage: undefined,
       membership: o.membership,

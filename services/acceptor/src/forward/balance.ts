@@ -12,20 +12,20 @@ export function balance(
   items: readonly Placed[],
   services: readonly ServiceEntry[],
 ): { service: ServiceEntry; ids: string[] }[] {
-  const shares = services
+  const assignments = services
     .toSorted((a, b) => (a.serviceId < b.serviceId ? -1 : 1))
     .map((service) => ({ service, ids: [] as string[] }));
-  const fewest = () => Math.min(...shares.map(({ ids }) => ids.length));
-  const fullest = () => shares.reduce((a, b) => (b.ids.length > a.ids.length ? b : a));
+  const fewest = () => Math.min(...assignments.map(({ ids }) => ids.length));
+  const fullest = () => assignments.reduce((a, b) => (b.ids.length > a.ids.length ? b : a));
   function place(id: string): void {
     const count = fewest();
-    const emptiest = shares.filter(({ ids }) => ids.length === count);
+    const emptiest = assignments.filter(({ ids }) => ids.length === count);
     rendezvous(id, emptiest, ({ service }) => service.serviceId)!.ids.push(id);
   }
   const unplaced: string[] = [];
   for (const { id, serviceId } of items.toSorted((a, b) => (a.id < b.id ? -1 : 1)))
-    (shares.find(({ service }) => service.serviceId === serviceId)?.ids ?? unplaced).push(id);
+    (assignments.find(({ service }) => service.serviceId === serviceId)?.ids ?? unplaced).push(id);
   unplaced.forEach(place);
   while (fullest().ids.length > fewest() + 1) place(fullest().ids.pop()!);
-  return shares;
+  return assignments;
 }

@@ -163,7 +163,7 @@ export function createCoverage(o: CoverageOptions): Coverage {
   function send(): void {
     if (sentLsn !== undefined || !isSendDue()) return;
     sentLsn = o.nextLsn() - 1;
-    setImmediate(o.flush); // Includes everything else that arrives in this turn of the event loop.
+    setImmediate(o.flush); // Includes everything else that arrives in this iteration of the event loop.
   }
 
   async function report(): Promise<void> {

@@ -3,9 +3,9 @@ import type { SeriesMemory } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import { threadScheduler } from '@signaldb/runtime/scheduler';
 import type { Log, LogRecord } from '@signaldb/wal';
-import type { Admission } from '../admission.ts';
 import type { AcceptorConfig } from '../config.ts';
 import type { AcceptorMetrics } from '../metrics.ts';
+import type { WalRegistration } from '../wal-registration.ts';
 import { chunksAfter } from './chunk-source.ts';
 import { type Coverage, createCoverage } from './coverage.ts';
 import { type Forwarder, startForwarder } from './forwarder.ts';
@@ -27,13 +27,13 @@ export interface ForwardedLog {
 
 /** The acceptor's membership in the cluster. */
 export interface ClusterSide extends Pick<JoinedService, 'membership' | 'clients'> {
-  readonly admission: Admission;
+  readonly registration: WalRegistration;
 }
 
 /** What the acceptor reports about its WAL to the control plane. */
 export function openCoverage(
   o: ForwardedLog,
-  { membership, admission }: ClusterSide,
+  { membership, registration }: ClusterSide,
   copiedLsn: () => number,
 ): Coverage {
   const { log, live, progress, config, controlPlane, logger } = o;
@@ -42,7 +42,7 @@ export function openCoverage(
   return createCoverage({
     logId: log.id,
     controlPlane,
-    readEpoch: () => admission.readEpoch(),
+    readEpoch: () => registration.readEpoch(),
     lastRecord() {
       const { state, serviceId } = membership;
       if (!state.revision) return undefined;
@@ -63,7 +63,7 @@ export function openCoverage(
 /** Sends the WAL to its writer, and counts what is sent. */
 export function forwardLog(
   o: ForwardedLog,
-  { membership, clients, admission }: ClusterSide,
+  { membership, clients, registration }: ClusterSide,
   parts: {
     readonly coverage: Coverage | undefined;
     readonly limits: BatchLimits;
@@ -91,8 +91,8 @@ export function forwardLog(
     log,
     isLogLarge: () => log.bytes > config.logBytesMax / 4,
     controlPlane,
-    admitted: admission.admitted,
-    lostLsns: () => admission.lostLsns,
+    registered: registration.registered,
+    lostLsns: () => registration.lostLsns,
     coverage,
     membership,
     clients,

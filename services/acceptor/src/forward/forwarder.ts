@@ -29,7 +29,7 @@ export interface ForwarderOptions {
   readonly isLogLarge?: () => boolean;
   readonly controlPlane: Pick<ControlPlane, 'assignLog' | 'drainLog' | 'serviceStatus'>;
   /** Resolves when the control plane knows the WAL. */
-  readonly admitted: Promise<void>;
+  readonly registered: Promise<void>;
   readonly lostLsns: () => readonly LsnRange[];
   readonly coverage: Coverage | undefined;
   readonly membership: Membership;
@@ -113,7 +113,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
 
   async function run(): Promise<void> {
     const backoff = createBackoff({ firstMs: 50, maxMs: 1000 });
-    await Promise.race([o.admitted, aborted(stop.signal)]).catch(() => {});
+    await Promise.race([o.registered, aborted(stop.signal)]).catch(() => {});
     while (!stop.signal.aborted) {
       const writer = await nextWriter();
       if (writer === undefined) return;
@@ -224,13 +224,13 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
         onSent: (chunk) => o.onSent?.(chunk),
         onAck(ack) {
           if (ack.seriesMemory) o.onSeriesMemory?.(ack.seriesMemory);
-          else if (ack.isCrowded !== undefined) o.backlog?.setCrowded(ack.isCrowded);
+          else if (ack.isCrowded !== undefined) o.backlog?.setBackPressure(ack.isCrowded);
           else onAck(ack, sendingLsn);
         },
       });
     } finally {
       move.close();
-      o.backlog?.setCrowded(false);
+      o.backlog?.setBackPressure(false);
       o.onSeriesMemory?.({ isShort: false, fullTenants: [] });
     }
   }

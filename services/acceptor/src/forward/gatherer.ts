@@ -54,7 +54,7 @@ export interface Gatherer {
   readonly rows: number;
   readonly bytes: number;
   /** Removes and returns everything. */
-  cut(): TableBatch[];
+  seal(): TableBatch[];
 }
 
 export interface GathererOptions {
@@ -154,7 +154,7 @@ export function createGatherer(options: GathererOptions, session: SeriesSession)
       for (const { appender } of active.values()) bytes += appender.bytes;
       return bytes;
     },
-    cut: () => {
+    seal: () => {
       const taken = batches;
       batches = [];
       batchRows = 0;

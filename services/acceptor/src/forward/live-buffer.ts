@@ -70,7 +70,7 @@ export function createLiveBuffer(
   let bytesOf = new WeakMap<Chunk, number>();
   let isDue = false;
   let isAwaited = false;
-  let cutLsn = 0;
+  let sealedLsn = 0;
   let toldReplacements = 0;
   /** The size of the OTLP requests whose rows the gatherer has. */
   let requestBytes = 0;
@@ -95,18 +95,18 @@ export function createLiveBuffer(
     return { ...staged, commit: () => staged.rollback({ isAccepted: true }) };
   }
 
-  function cut(): void {
+  function sealChunk(): void {
     clearTimeout(timer);
     timer = undefined;
     isDue = false;
     const throughLsn = log.nextLsn - 1;
     const numberings = series.replacements === toldReplacements ? undefined : series.numberings;
-    if (throughLsn === cutLsn && !numberings) return;
+    if (throughLsn === sealedLsn && !numberings) return;
     toldReplacements = series.replacements;
-    cutLsn = throughLsn;
+    sealedLsn = throughLsn;
     const bytes = gatherer!.bytes;
     const beganMs = performance.now();
-    const made: Chunk = { batches: gatherer!.cut(), throughLsn, isAwaited, numberings };
+    const made: Chunk = { batches: gatherer!.seal(), throughLsn, isAwaited, numberings };
     if (arrow) measure(arrow, made.batches, { durationMs: performance.now() - beganMs, requestBytes });
     requestBytes = 0;
     isAwaited = false;
@@ -137,7 +137,7 @@ export function createLiveBuffer(
       return;
     }
     if (rows >= limits.rowsMax || bytes >= limits.bytesMax) {
-      cut();
+      sealChunk();
       changed.wake();
       return;
     }
@@ -165,7 +165,7 @@ export function createLiveBuffer(
       close();
       gatherer = createGatherer(limits, series.openSession('accept', replayed));
       checker = createChecker(); // What the decoder has learned about columns isn't needed any more.
-      cutLsn = log.nextLsn - 1;
+      sealedLsn = log.nextLsn - 1;
       toldReplacements = 0;
       return log.nextLsn;
     },
@@ -185,7 +185,7 @@ export function createLiveBuffer(
       for (;;) {
         signal.throwIfAborted();
         if (gatherer === undefined) return undefined;
-        if (queue.length === 0 && isDue) cut();
+        if (queue.length === 0 && isDue) sealChunk();
         const first = queue.shift();
         if (first) {
           queueBytes -= bytesOf.get(first)!;

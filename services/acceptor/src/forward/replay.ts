@@ -46,7 +46,7 @@ export async function* replay(options: ReplayOptions): AsyncGenerator<Chunk, voi
         }
         reached = record.lsn;
         if (gatherer.rows >= limits.rowsMax || gatherer.bytes >= limits.bytesMax) {
-          yield { batches: gatherer.cut(), throughLsn: reached };
+          yield { batches: gatherer.seal(), throughLsn: reached };
         }
       }
       isDone = true;
@@ -56,14 +56,14 @@ export async function* replay(options: ReplayOptions): AsyncGenerator<Chunk, voi
       if (waitingAfter !== reached) {
         options.onWaiting(error);
         backoff.reset();
-        yield { batches: gatherer.cut(), throughLsn: reached };
+        yield { batches: gatherer.seal(), throughLsn: reached };
       }
       waitingAfter = reached;
       await backoff.wait(signal);
       signal.throwIfAborted();
     }
   }
-  yield { batches: gatherer.cut(), throughLsn: through };
+  yield { batches: gatherer.seal(), throughLsn: through };
 }
 
 /** Adds a record's rows in the same way as when the record was written. */

@@ -61,15 +61,15 @@ export function createUncommitted(throughLsn: number): Uncommitted {
       anyTableLsn = Math.max(anyTableLsn, lsn);
     },
     after(lsn, sinceMs) {
-      const rest = steps.filter(({ throughLsn }) => throughLsn > lsn);
+      const remaining = steps.filter(({ throughLsn }) => throughLsn > lsn);
       const tables = [...lastLsns.values()].filter((entry) => entry.lsn > lsn).map(({ table }) => table);
       const isUnknown = anyTableLsn > lsn;
       if (tables.length === 0 && !isUnknown) return null;
       return {
         tables: isUnknown || tables.length > behindTablesMax ? undefined : tables,
         ...(unknownThroughLsn <= lsn && {
-          rows: rest.reduce((sum, { rows }) => sum + rows, 0),
-          bytes: rest.reduce((sum, { bytes }) => sum + bytes, 0),
+          rows: remaining.reduce((sum, { rows }) => sum + rows, 0),
+          bytes: remaining.reduce((sum, { bytes }) => sum + bytes, 0),
         }),
         sinceMs,
       };

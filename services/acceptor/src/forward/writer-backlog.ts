@@ -23,7 +23,7 @@ export class WriterBacklog {
   #movedMs = 0;
   #flushedLsn = 0;
   #isBroken = false;
-  #crowdedMs = Number.NEGATIVE_INFINITY;
+  #backPressureMs = Number.NEGATIVE_INFINITY;
   #rejectedMs = Number.NEGATIVE_INFINITY;
 
   /** @param flush sends the rows that wait for their batch to fill */
@@ -72,16 +72,16 @@ export class WriterBacklog {
   }
 
   /** Call this when the writer says that its encoder is behind, or no longer. */
-  setCrowded(isCrowded: boolean): void {
-    this.#crowdedMs = isCrowded ? this.#now() : Number.NEGATIVE_INFINITY;
+  setBackPressure(isActive: boolean): void {
+    this.#backPressureMs = isActive ? this.#now() : Number.NEGATIVE_INFINITY;
   }
 
   /**
-   * Whether the backlog is smaller than so many windows. A crowded writer counts as one window.
+   * Whether the backlog is smaller than so many windows. Back-pressure from the writer counts as one window.
    * @param patienceMs after this silence of the writer, a request that may use several windows goes to the WAL anyway
    */
   hasRoom(windows: number, patienceMs = silentMsMax): boolean {
-    if (windows <= 1 && this.#now() - this.#crowdedMs <= bulkSilentMsMax) return false;
+    if (windows <= 1 && this.#now() - this.#backPressureMs <= bulkSilentMsMax) return false;
     if (this.#bytes - this.#excusedBytes < windows * this.#windowBytes) return true;
     if (this.#now() - this.#runs[0]!.atMs < windows * windowMs) return true;
     if (this.#flushedLsn < this.#runs[0]!.lsn) {

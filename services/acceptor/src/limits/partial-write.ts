@@ -1,4 +1,4 @@
-// A request that a limit has cut is logged under the key of the whole request, so that a retry isn't stored again. The
+// A partly rejected request is logged under the key of the whole request, so that a retry isn't stored again. The
 // record's fingerprint says what was stored, so that the retry gets a true response, also after a restart.
 import type { RejectedItems } from '@signaldb/otlp';
 import type { AppendResult } from '@signaldb/otlp-rows';

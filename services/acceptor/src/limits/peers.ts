@@ -51,7 +51,7 @@ export class Peers {
   }
 
   /** Sends the changes to the other acceptors. Resolves when the responsive ones have them. Never rejects. */
-  async share(): Promise<void> {
+  async broadcast(): Promise<void> {
     const records = this.#options.usage.takeUnshared();
     const waits = this.#current().map(async (peer) => {
       if (peer.hasAll) peer.unsent = peer.unsent.concat(records);

@@ -18,7 +18,7 @@ interface ReasonsOptions {
 }
 
 /** A request of which some entries are rejected: by the quota of their namespace, or else by `limit`. */
-interface CutRequest {
+interface PartialRequest {
   readonly tenant: string;
   readonly signal: string;
   readonly limit: CardinalityLimit;
@@ -60,7 +60,7 @@ export class RejectionReasons {
   }
 
   /** Names each cause. If there are several, the rejected rows are divided among them by their numbers of entries. */
-  ofCut(request: CutRequest): Rejection {
+  ofPartialRequest(request: PartialRequest): Rejection {
     const { series, rejected, exceeded } = request;
     const quotas = new Map(exceeded.map((quota) => [quota.namespace, quota]));
     const byCause = [...Map.groupBy(rejected, (entry) => quotas.get(series.namespaces[entry]!.name))];
@@ -90,7 +90,7 @@ export class RejectionReasons {
     };
   }
 
-  #ofCardinality({ tenant, limit, series, rejected }: CutRequest): Rejection {
+  #ofCardinality({ tenant, limit, series, rejected }: PartialRequest): Rejection {
     const { limitsOf, usage, metrics, rejections } = this.#options;
     const max = limitsOf(tenant)[limit];
     if (max === undefined)

@@ -29,7 +29,7 @@ interface Episode {
   lastMs: number;
 }
 
-/** Counts the requests that a limit of cardinality has cut, and the rows that any limit has rejected of each source. */
+/** Counts the requests that a limit of cardinality has rejected in part, and the rows that any limit has rejected of each source. */
 export class Rejections {
   readonly #requests = new Map<string, number>();
   readonly #episodes = new Map<string, Episode>();

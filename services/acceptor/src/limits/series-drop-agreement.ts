@@ -5,9 +5,9 @@ import { type GrpcError, Status } from '@signaldb/grpc';
 import {
   type ActionHandler,
   actionHandler,
-  agreeOnCut,
+  agreeOnRejection,
   callAction,
-  type ProposedCut,
+  type ProposedRejection,
   type ServiceEntry,
 } from '@signaldb/protocol';
 import { Cache } from '@signaldb/runtime/cache';
@@ -16,8 +16,8 @@ import { otlpKind } from '../wal/log-record.ts';
 import { identityIn } from './attempt-name.ts';
 
 /** For each pass over a request, the positions of the fields that it removes. */
-export type RejectedSeries = ProposedCut['cut'];
-type RequestName = Omit<ProposedCut, 'cut'>;
+export type RejectedSeries = ProposedRejection['cut'];
+type RequestName = Omit<ProposedRejection, 'cut'>;
 
 interface Vote {
   readonly cut: RejectedSeries;
@@ -42,7 +42,7 @@ const [spareShare, spareMin] = [0.05, 10_000];
 
 const whole: Vote = { cut: [], isLogged: false };
 const idOf = ({ tenant, key, earlier = '' }: RequestName): string => `${tenant} ${identityIn(key)} ${earlier}`;
-const sizeOf = (cut: RejectedSeries): number => cut.reduce((sum, { length }) => sum + length, 0);
+const sizeOf = (rejected: RejectedSeries): number => rejected.reduce((sum, { length }) => sum + length, 0);
 
 /** All acceptors prefer the same of two votes: a logged one, and else the smaller one. */
 function preferred(a: Vote, b: Vote): Vote {
@@ -53,9 +53,9 @@ function preferred(a: Vote, b: Vote): Vote {
 /** The rejected series of recent requests, as all acceptors apply them. */
 export class SeriesDropAgreement {
   /** For the other acceptors. */
-  readonly action: ActionHandler = actionHandler(agreeOnCut, async (proposed) => this.#consider(proposed));
+  readonly action: ActionHandler = actionHandler(agreeOnRejection, async (proposed) => this.#consider(proposed));
   readonly #options: SeriesDropAgreementOptions;
-  readonly #votes: Cache<{ readonly key: string; readonly cut: RejectedSeries }>;
+  readonly #votes: Cache<{ readonly key: string; readonly rejected: RejectedSeries }>;
   readonly #silent = new Cache<true>({ entriesMax: 1000, ageMsMax: silentMs });
   #spare = { points: 0, untilMs: Number.NEGATIVE_INFINITY };
 
@@ -76,7 +76,7 @@ export class SeriesDropAgreement {
   /** The series that an acceptor has proposed to reject of a request. */
   find(name: RequestName): RejectedSeries | undefined {
     const known = this.#votes.get(idOf(name));
-    return known?.key === name.key ? known.cut : undefined;
+    return known?.key === name.key ? known.rejected : undefined;
   }
 
   /** The `attemptName` under which a vote is known, unless a tenant's limit has rejected a part before. */
@@ -85,7 +85,7 @@ export class SeriesDropAgreement {
   }
 
   /** Returns the series to reject, whatever this acceptor's limit says. Never rejects. */
-  async agree(proposed: ProposedCut): Promise<RejectedSeries> {
+  async agree(proposed: ProposedRejection): Promise<RejectedSeries> {
     const askAll = (cut: RejectedSeries) =>
       Promise.all(this.#others().map((other) => this.#ask(other, { ...proposed, cut })));
     const first = this.#consider(proposed).cut;
@@ -98,7 +98,7 @@ export class SeriesDropAgreement {
     return cut;
   }
 
-  #consider(proposed: ProposedCut): Vote {
+  #consider(proposed: ProposedRejection): Vote {
     const { tenant, key, earlier, keys, cut } = proposed;
     const idempotencyKey = identityIn(key);
     const logged = this.#options.known.find({ kind: otlpKind('metrics', 'protobuf'), tenant, idempotencyKey }, keys);
@@ -110,15 +110,15 @@ export class SeriesDropAgreement {
     return vote;
   }
 
-  #keep(name: RequestName, cut: RejectedSeries): void {
-    this.#votes.set(idOf(name), { key: name.key, cut }, 256 + 8 * sizeOf(cut));
+  #keep(name: RequestName, rejected: RejectedSeries): void {
+    this.#votes.set(idOf(name), { key: name.key, rejected }, 256 + 8 * sizeOf(rejected));
   }
 
   /** Undefined if the acceptor is silent. One of an earlier release has no vote of its own. */
-  async #ask({ serviceId, location, healthy }: ServiceEntry, proposed: ProposedCut): Promise<Vote | undefined> {
+  async #ask({ serviceId, location, healthy }: ServiceEntry, proposed: ProposedRejection): Promise<Vote | undefined> {
     if (!healthy || this.#silent.get(serviceId)) return undefined;
     try {
-      return (await callAction(this.#options.clients.get(location), agreeOnCut, proposed, { timeoutMs }))[0];
+      return (await callAction(this.#options.clients.get(location), agreeOnRejection, proposed, { timeoutMs }))[0];
     } catch (error) {
       const { code } = error as GrpcError;
       if (code === Status.DEADLINE_EXCEEDED) this.#silent.set(serviceId, true);

@@ -13,7 +13,7 @@ export interface SeriesLimit {
   readonly registry: SeriesRegistry;
   /**
    * What is left of a request without the fields that `AppendResult.excess` names.
-   * @param earlier what was decoded in place of the request, if a limit has cut it before
+   * @param earlier what was decoded in place of the request, if a limit has rejected a part of it before
    */
   without(request: LimitedRequest, excess: readonly number[], earlier: Remainder | undefined): Remainder;
   /** The positions of a request's fields whose series aren't live. It decodes the request. @throws OtlpDecodeError */

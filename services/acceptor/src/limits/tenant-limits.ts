@@ -91,7 +91,7 @@ export interface TenantLimits {
   close(): Promise<void>;
 }
 
-const shareIntervalMs = 500;
+const broadcastIntervalMs = 500;
 /** Clients give up if they are told to wait for much longer. */
 const retryAfterMsMax = 30_000;
 const streamLabels = { attributes: streamAttributes, allInScope: pushScope };
@@ -131,7 +131,7 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     },
   });
   const tick = () => {
-    void peers.share();
+    void peers.broadcast();
     saved.saveIfDue();
   };
   const reasons = new RejectionReasons({ ...options, metrics, usage, limitsOf });
@@ -141,7 +141,7 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     usage.expire();
     reasons.logAgain();
   };
-  const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(expire, 60_000).unref()];
+  const timers = [setInterval(tick, broadcastIntervalMs).unref(), setInterval(expire, 60_000).unref()];
 
   /** The entries whose series aren't active. Old samples, as those of an import, make no series active. */
   function newEntries(cardinality: Cardinality, { hashes, newestMs, sources }: RequestSeries): number[] {
@@ -216,11 +216,11 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       : undefined;
     const rejected = found ? [...overQuota, ...found.rejected].sort((a, b) => a - b) : overQuota;
     if (rejected.length === series.namespaces.length) return rejected;
-    // Otherwise a retry after the end of a drop rule could be cut, and so differ from this attempt.
+    // Otherwise a retry after the end of a drop rule could be rejected in part, and so differ from this attempt.
     const isPartial = rejected.length > 0 || request.drop !== undefined;
     if (isPartial) usage.notePartial(tenant, request.bodyIdentity(), rejected, exceeded);
     // Before anything is logged, so that a retry at another acceptor gets the same decision.
-    if (isPartial || found?.hasNew) await peers.share();
+    if (isPartial || found?.hasNew) await peers.broadcast();
     return rejected;
   }
 
@@ -264,7 +264,7 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       usage.revision += sizes.size;
     };
     if (rejected.length === 0) return { onStored };
-    const rejection = reasons.ofCut({
+    const rejection = reasons.ofPartialRequest({
       tenant,
       signal,
       limit: cardinalityLimitOf(request).limit,

@@ -106,7 +106,7 @@ export async function openDividedSenders({
     );
   }
 
-  async function share(): Promise<void> {
+  async function broadcast(): Promise<void> {
     if (senders.length === 0) return;
     merge([]);
     membership.services('acceptor').forEach(tell);
@@ -114,8 +114,8 @@ export async function openDividedSenders({
   }
 
   const recordOf = (name: string) => senders.find(({ sender }) => sender === name);
-  const stopWatching = membership.onChange(() => void share());
-  const retries = everyTick(retryMs, () => void share());
+  const stopWatching = membership.onChange(() => void broadcast());
+  const retries = everyTick(retryMs, () => void broadcast());
   return {
     find(sender) {
       const record = recordOf(sender);
@@ -127,8 +127,8 @@ export async function openDividedSenders({
       // The second round passes on the whole requests that the first has collected.
       announcements.set(
         sender,
-        share()
-          .then(share)
+        broadcast()
+          .then(broadcast)
           .finally(() => announcements.delete(sender)),
       );
     },

@@ -3,7 +3,7 @@
 import type { SeriesRegistry } from '@signaldb/otlp-rows';
 
 /** A sender is large with the first share of the limit, or with the second while the acceptor is half full. */
-const [largeShare, crowdedShare] = [1 / 4, 1 / 10];
+const [largeFraction, nearLimitFraction] = [1 / 4, 1 / 10];
 const halfLifeMs = 120_000;
 const sendersMax = 10_000;
 
@@ -22,7 +22,7 @@ export class SenderSizes {
   /** The number of series from which a sender is divided. */
   get largeSeries(): number {
     const { live, seriesMax } = this.#registry;
-    return seriesMax * (live >= seriesMax / 2 ? crowdedShare : largeShare);
+    return seriesMax * (live >= seriesMax / 2 ? nearLimitFraction : largeFraction);
   }
 
   /** Counts stored samples. Those without a sender only lower the shares of the others. */

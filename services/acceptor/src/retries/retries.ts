@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { Membership } from '@signaldb/cluster';
 import { type AppendResult, hasDeltas } from '@signaldb/otlp-rows';
 import {
@@ -149,8 +149,8 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
    * @param left resolves when the client has closed the connection
    */
   async function rejectIfAbandoned(left: Promise<void>, { tenant, signal }: OtlpRequest): Promise<void> {
-    // Node.js reports a closed connection one turn of the event loop after its last request.
-    if (!(await Promise.race([left.then(() => true), nextTurn().then(nextTurn)]))) return;
+    // Node.js reports a closed connection one iteration of the event loop after its last request.
+    if (!(await Promise.race([left.then(() => true), nextIteration().then(nextIteration)]))) return;
     if (warnedMs < wokeMs) {
       warnedMs = performance.now();
       logger.warn({ tenant, signal }, 'the process was frozen, so requests whose clients have left are not stored');

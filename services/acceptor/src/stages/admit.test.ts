@@ -107,18 +107,18 @@ it.each<[Partial<Write>, number]>([
   [{}, 500],
   [{ bytes: 1000 }, 0],
   [{ isNeverDropped: true }, 0],
-])('while the writer is crowded, lets %j wait %d ms', async (write, expected) => {
+])('while the writer applies back-pressure, lets %j wait %d ms', async (write, expected) => {
   const { host, backlog, send } = simulate();
-  backlog.setCrowded(true);
-  host.after(495, () => backlog.setCrowded(false));
+  backlog.setBackPressure(true);
+  host.after(495, () => backlog.setBackPressure(false));
   const outcome = send(write);
   await host.run(1000);
   expect(await outcome).toBe(expected);
 });
 
-it('takes bulk requests again if the writer stays crowded, because then it is unavailable', () => {
+it('takes bulk requests again if the back-pressure lasts, because then the writer is unavailable', () => {
   const { host, backlog } = simulate();
-  backlog.setCrowded(true);
+  backlog.setBackPressure(true);
   host.work(10_001);
   expect(backlog.hasRoom(0.5)).toBe(true);
 });

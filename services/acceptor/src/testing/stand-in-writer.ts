@@ -48,7 +48,7 @@ export interface StandInWriter {
 export function createStandInWriter(): StandInWriter {
   const rows: CommittedRow[] = [];
   const messages: LogStreamMessage[] = [];
-  const logs = new Map<string, { epoch: number; readonly marks: Map<string, number> }>();
+  const logs = new Map<string, { epoch: number; readonly committedLsns: Map<string, number> }>();
   const breakers = new Set<(error: Error) => void>();
   let streams = 0;
   let throughLsn = 0;
@@ -66,7 +66,7 @@ export function createStandInWriter(): StandInWriter {
     const defined = new DefinedNames();
     let count = 0;
     let lastSeen = 0;
-    let marks = new Map<string, number>();
+    let committedLsns = new Map<string, number>();
     try {
       for (;;) {
         if (gate) await Promise.race([gate.promise, broken.promise]);
@@ -78,14 +78,19 @@ export function createStandInWriter(): StandInWriter {
         if (writer.breakEvery > 0 && ++count > writer.breakEvery) throw new GrpcError(Status.UNAVAILABLE, 'broken');
         if (received.kind === 'opening') {
           const { logId, epoch } = received;
-          const log = logs.get(logId) ?? { epoch, marks };
+          const log = logs.get(logId) ?? { epoch, committedLsns };
           if (epoch < log.epoch) throw new GrpcError(Status.FAILED_PRECONDITION, `epoch ${log.epoch} is newer`);
           log.epoch = epoch;
           logs.set(logId, log);
-          marks = log.marks;
+          committedLsns = log.committedLsns;
           lastSeen = 0;
           yield {
-            appMetadata: logStreamOpened.encode({ logId, epoch, marks: Object.fromEntries(marks), series: true }),
+            appMetadata: logStreamOpened.encode({
+              logId,
+              epoch,
+              marks: Object.fromEntries(committedLsns),
+              series: true,
+            }),
           };
         } else if (received.kind === 'series') {
           defined.add(received, message.batch!);
@@ -99,7 +104,7 @@ export function createStandInWriter(): StandInWriter {
           yield ack(lastSeen, 'memory');
           while (hold) await Promise.race([held.promise, broken.promise]);
           yield ack(lastSeen, 'object_storage');
-          for (const { header, names } of pending) commit(marks, header, names);
+          for (const { header, names } of pending) commit(committedLsns, header, names);
           pending = [];
           yield ack(lastSeen, 'iceberg_committed');
         }
@@ -109,15 +114,16 @@ export function createStandInWriter(): StandInWriter {
     }
   }
 
-  function commit(marks: Map<string, number>, header: BatchHeader, names: readonly unknown[]): void {
+  function commit(committedLsns: Map<string, number>, header: BatchHeader, names: readonly unknown[]): void {
     const { tenant, tableName: table, runs } = header;
     const name = `${tenant}/${table}`;
-    const mark = marks.get(name) ?? 0;
+    const committedLsn = committedLsns.get(name) ?? 0;
     let row = 0;
     for (const [lsn, count] of runs) {
-      for (let i = 0; i < count; i++, row++) if (lsn > mark) rows.push({ tenant, table, lsn, name: names[row] });
+      for (let i = 0; i < count; i++, row++)
+        if (lsn > committedLsn) rows.push({ tenant, table, lsn, name: names[row] });
     }
-    marks.set(name, Math.max(mark, runs.at(-1)![0]));
+    committedLsns.set(name, Math.max(committedLsn, runs.at(-1)![0]));
   }
 
   const writer: StandInWriter = {

@@ -11,7 +11,7 @@ export interface DiskReserveOptions {
   readonly log: Pick<Log, 'bytes' | 'durableLsn' | 'trimmedLsn' | 'endSegment' | 'dropRetained'>;
   readonly sender: { commit(lsn: number, waitMsMax: number): Promise<boolean> };
   /** Resolves when the WAL is mended and has its next LSN. */
-  readonly admitted: Promise<void>;
+  readonly registered: Promise<void>;
   /** Whether the writer uses the same disk. */
   readonly hasWriter: boolean;
   readonly logger: Pick<Logger, 'warn' | 'error'>;
@@ -39,7 +39,7 @@ const full = 'the disk of the acceptor is full; free some space or enlarge it';
 
 /** Measures the disk every second. While it is short of space, the WAL is committed and trimmed early. */
 export async function openDiskReserve(options: DiskReserveOptions): Promise<DiskReserve> {
-  const { dataDir, log, sender, admitted, hasWriter, logger } = options;
+  const { dataDir, log, sender, registered, hasWriter, logger } = options;
   const copies = hasWriter ? copiesByWriter : 0;
   let roomBytes = 0;
   /** The last record may exceed the room by this much, so that small writes aren't accepted long after large ones. */
@@ -64,7 +64,7 @@ export async function openDiskReserve(options: DiskReserveOptions): Promise<Disk
     if (isFreeing) return;
     isFreeing = true;
     try {
-      await admitted;
+      await registered;
       const lsn = log.durableLsn;
       await log.endSegment(lsn);
       if (lsn > log.trimmedLsn) await sender.commit(lsn, 10 * measureMs);

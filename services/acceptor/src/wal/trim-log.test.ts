@@ -15,7 +15,7 @@ it('deletes the committed records of a quiet WAL, and tells the holders', async 
   const logger = createLogger({ level: 'silent' });
   const asked: number[] = [];
   const sender = { askForCommit: (lsn: number) => void asked.push(lsn) };
-  const trimmer = startLogTrimmer({ log, sender, admitted: Promise.resolve(), copies, logger, intervalMs: 5 });
+  const trimmer = startLogTrimmer({ log, sender, registered: Promise.resolve(), copies, logger, intervalMs: 5 });
   try {
     await log.append({ kind: 1, tenant: 'shop', payload: Buffer.from('ada@example.com') }).durable;
     await log.trim(1);

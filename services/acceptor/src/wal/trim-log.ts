@@ -7,7 +7,7 @@ export interface LogTrimmerOptions {
   readonly log: Pick<Log, 'id' | 'firstLsn' | 'nextLsn' | 'durableLsn' | 'trimmedLsn' | 'whenDurable' | 'endSegment'>;
   readonly sender: { askForCommit(lsn: number): void };
   /** Resolves when the WAL is mended and has its next LSN. */
-  readonly admitted: Promise<void>;
+  readonly registered: Promise<void>;
   /** The WAL's copies on other disks, and the copies of other WALs on this one. */
   readonly copies:
     | {
@@ -28,17 +28,17 @@ export interface LogTrimmer {
 
 /** Regularly ends the open segment if it has committed records. */
 export function startLogTrimmer(options: LogTrimmerOptions): LogTrimmer {
-  const { log, sender, admitted, copies, logger, intervalMs = 60_000 } = options;
-  let isAdmitted = false;
-  admitted.then(
+  const { log, sender, registered, copies, logger, intervalMs = 60_000 } = options;
+  let isRegistered = false;
+  registered.then(
     () => {
-      isAdmitted = true;
+      isRegistered = true;
     },
     () => {}, // The acceptor is stopping.
   );
 
   async function endSegment(throughLsn: number): Promise<void> {
-    if (!isAdmitted) return;
+    if (!isRegistered) return;
     await log.endSegment(throughLsn);
     copies?.group.wake();
   }

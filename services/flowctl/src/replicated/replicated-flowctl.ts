@@ -17,7 +17,7 @@ import { damagedNode, diskReporter, fullDisk, isDamage } from './node-disk.ts';
 import { hostOf, type Nodes, nameOfId } from './nodes.ts';
 import { ReplicatedState } from './replicated-state.ts';
 import { replicationMetrics } from './replication-metrics.ts';
-import { serveInTurn } from './serve-in-turn.ts';
+import { serveAsLeader } from './serve-as-leader.ts';
 import { takeOverState } from './take-over-state.ts';
 
 export interface ReplicatedFlowctlDeps extends FlowctlDeps {
@@ -120,9 +120,9 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     };
     const { store: catalogStore } = opened.add('copies of metadata', await keepMetadataCopies(deps, replica));
     const leading = { fail: (error: unknown) => void failUnlessRemoved(error), id, nodes, server, state };
-    const turn = opened.add('services', await serveInTurn({ ...deps, logger, access, catalogStore, ...leading }));
-    onStatus = turn.check;
-    turn.check();
+    const services = opened.add('services', await serveAsLeader({ ...deps, logger, access, catalogStore, ...leading }));
+    onStatus = services.check;
+    services.check();
     opened.add('lost nodes', forgetNodes({ server, transport, nodes, logger, forgetAfterMs: config.forgetAfterMs }));
     flowctlMetrics(metrics, replica);
     replicationMetrics(metrics, server);
@@ -132,7 +132,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
       if (leader === undefined)
         return `no connection to a majority of the nodes in flowctl.nodes${connectionErrors(transport)}`;
       if (!members.some((member) => member.id === id && !member.isLearner)) return 'joining the other nodes';
-      return turn.isSettled ? undefined : 'taking over the control plane';
+      return services.isSettled ? undefined : 'taking over the control plane';
     });
     return { close: () => opened.run() };
   } catch (error) {

@@ -47,7 +47,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
   const changes = new Semaphore();
   let refusals = 0;
 
-  function inTurn<T>(change: () => Promise<T>): Promise<T> {
+  function exclusively<T>(change: () => Promise<T>): Promise<T> {
     return changes.run(change).catch((error) => {
       if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) refusals++;
       throw error;
@@ -179,7 +179,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
     },
     async register(given, serviceId = '') {
       const schema = await identify(given);
-      return inTurn(async () => {
+      return exclusively(async () => {
         const service = machine.state.services.get(serviceId);
         if (service) await checkChanges(service.info, [schema]);
         const isReader = service !== undefined && onlyReads(service.info, schema);
@@ -191,7 +191,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
       const schemas: SchemaInfo[] = [];
       for (const given of service.supportedSchemas)
         schemas.push(given.schemaDefinition === '' ? checkedReference(given) : await identify(given));
-      return inTurn(async () => {
+      return exclusively(async () => {
         await checkChanges(service, schemas);
         await checkConnections({ ...service, supportedSchemas: schemas });
         for (const schema of schemas) {

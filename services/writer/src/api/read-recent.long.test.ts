@@ -78,7 +78,7 @@ class Log {
 
 async function committedLsn(logId: string): Promise<number> {
   if (!(await harness.catalog.tableExists('default', 'traces'))) return 0;
-  return (await harness.marks('default', 'traces'))[logId]?.lsn ?? 0;
+  return (await harness.committedLsns('default', 'traces'))[logId]?.lsn ?? 0;
 }
 
 interface Counts {

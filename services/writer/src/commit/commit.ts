@@ -18,7 +18,7 @@ import { keepTrying } from '../pacing/retry.ts';
 import type { Chunk } from '../rows/chunk.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { Run } from '../rows/runs.ts';
-import type { Share } from '../table/commit-queue.ts';
+import type { Contribution } from '../table/commit-queue.ts';
 import type { LoggedRun } from '../table/committed-writes.ts';
 import { commitRetry, isMissing, TableGoneError } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
@@ -37,19 +37,19 @@ import { sourcesWithout } from './without-repeats.ts';
 export async function commitTable(context: WriterContext, table: TableWriter): Promise<boolean> {
   const slot = await context.slots.take(() => table.waitingSince);
   try {
-    const shares = table.commits.committable(table.parts, context.config.commitBytesMax);
+    const contributions = table.commits.committable(table.parts, context.config.commitBytesMax);
     return (
-      shares.length > 0 &&
-      (await commitShares({
+      contributions.length > 0 &&
+      (await commitContributions({
         context,
         table,
-        shares,
+        contributions,
         slot,
         repeated: new Set(),
         leftOut: new Set(),
         copies: 0,
         spansRevision: undefined,
-        isUncertain: shares.some(({ chunks }) => chunks.some((chunk) => chunk.mayBeCommitted)),
+        isUncertain: contributions.some(({ chunks }) => chunks.some((chunk) => chunk.mayBeCommitted)),
         isAcknowledged: false,
       }))
     );
@@ -61,7 +61,7 @@ export async function commitTable(context: WriterContext, table: TableWriter): P
 interface Commit {
   readonly context: WriterContext;
   readonly table: TableWriter;
-  readonly shares: readonly Share[];
+  readonly contributions: readonly Contribution[];
   readonly slot: Slot;
   /** The runs whose rows the table has from another WAL, as far as that is known. */
   readonly repeated: Set<Run>;
@@ -77,11 +77,11 @@ interface Commit {
   isAcknowledged: boolean;
 }
 
-async function commitShares(commit: Commit): Promise<boolean> {
-  const { context, table, shares } = commit;
+async function commitContributions(commit: Commit): Promise<boolean> {
+  const { context, table, contributions } = commit;
   const startedAt = performance.now();
   try {
-    for (const { log } of shares.map(({ part }) => part)) {
+    for (const { log } of contributions.map(({ part }) => part)) {
       if (!log.unconfirmed) continue;
       await commit.slot.pause(async () => log.unconfirmed);
       if (!log.isLive) throw new ResendError('a stream of the same commit has ended');
@@ -90,7 +90,7 @@ async function commitShares(commit: Commit): Promise<boolean> {
     const cold = await storeAndAppend(commit);
     if (!cold) return false;
     acknowledge(commit, 'iceberg_committed');
-    for (const share of shares) table.commits.settle(share);
+    for (const contribution of contributions) table.commits.settle(contribution);
     table.retries.commit.recordSuccess();
     report(commit, cold, (performance.now() - startedAt) / 1000);
     return true;
@@ -98,7 +98,7 @@ async function commitShares(commit: Commit): Promise<boolean> {
     context.stopping.throwIfAborted();
     await release(commit, error as Error).catch((reason) => {
       context.logger.error({ err: reason, tenant: table.tenant, table: table.name }, 'rows could not be set aside');
-      endAll(shares, (reason as Error).message);
+      endAll(contributions, (reason as Error).message);
     });
     return false;
   }
@@ -111,28 +111,28 @@ class RepeatedWritesError extends Error {
 
 /** Returns the files that were committed, if any. Each further round follows another writer's commit of some of these rows. */
 function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
-  const { table, shares } = commit;
+  const { table, contributions } = commit;
   async function attempt() {
     const cold = await store(commit);
     commit.isAcknowledged ||= acknowledge(commit, 'object_storage');
-    return (await table.commits.during(shares, () => appendOrDiscard(commit, cold))) ? cold : undefined;
+    return (await table.commits.during(contributions, () => appendOrDiscard(commit, cold))) ? cold : undefined;
   }
-  table.commits.storing.add(shares);
+  table.commits.storing.add(contributions);
   return retry(attempt, { when: (error) => error instanceof RepeatedWritesError }).finally(() =>
-    table.commits.storing.delete(shares),
+    table.commits.storing.delete(contributions),
   );
 }
 
-const runsOf = (shares: readonly Share[]): LoggedRun[] =>
-  shares.flatMap(({ part: { log }, chunks }) =>
+const runsOf = (contributions: readonly Contribution[]): LoggedRun[] =>
+  contributions.flatMap(({ part: { log }, chunks }) =>
     chunks.flatMap(({ stored }) => stored.runs.map((run) => ({ logId: log.logId, run }))),
   );
 
 /** Notes the runs that this version of the table has. Returns whether it may have runs or spans that weren't known. */
 async function findRepeated(commit: Commit, metadata: TableMetadata): Promise<boolean> {
-  const { table, shares, repeated } = commit;
+  const { table, contributions, repeated } = commit;
   const before = repeated.size;
-  for (const run of await table.committedWrites.among(metadata, runsOf(shares))) repeated.add(run);
+  for (const run of await table.committedWrites.among(metadata, runsOf(contributions))) repeated.add(run);
   await table.repeatedSpans?.learn(metadata);
   return repeated.size > before || table.repeatedSpans?.revision !== commit.spansRevision;
 }
@@ -170,9 +170,12 @@ async function sourcesOnce(commit: Commit, chunks: readonly Chunk[]): Promise<So
 }
 
 /** Tells waiting clients that these rows have reached a level. Returns whether any client waits. */
-export function acknowledge({ table, shares }: Pick<Commit, 'table' | 'shares'>, level: LogStreamLevel): boolean {
+export function acknowledge(
+  { table, contributions }: Pick<Commit, 'table' | 'contributions'>,
+  level: LogStreamLevel,
+): boolean {
   const { tenant, name, uuid: tableUuid } = table;
-  const awaited = shares.filter(({ part, chunks }) => part.log.isLive && part.awaitedLsn >= chunks[0]!.firstLsn);
+  const awaited = contributions.filter(({ part, chunks }) => part.log.isLive && part.awaitedLsn >= chunks[0]!.firstLsn);
   if (tableUuid === undefined) return false;
   for (const { part, chunks } of awaited)
     part.log.acknowledgeTable({ tenant, table: name, tableUuid }, level, chunks.at(-1)!.lastLsn);
@@ -195,23 +198,24 @@ class ResendError extends Error {
  * The commit may then fail because their hot files are deleted. The remaining rows must not be set aside for that:
  * the next commit takes them.
  */
-const hasDroppedRows = (shares: readonly Share[]): boolean =>
-  shares.some(({ part, chunks }) => !part.log.isLive || chunks.some((chunk) => chunk.state !== 'hot'));
+const hasDroppedRows = (contributions: readonly Contribution[]): boolean =>
+  contributions.some(({ part, chunks }) => !part.log.isLive || chunks.some((chunk) => chunk.state !== 'hot'));
 
 /**
  * Rows that can't be committed must not delay the WALs. They are discarded with their table, sent again, or set aside.
  */
-async function release({ table, shares, isUncertain }: Commit, error: Error): Promise<void> {
-  if (error instanceof ResendError) return endAll(shares, error.message);
-  if ((await table.drops.discardIfDropped()) || hasDroppedRows(shares)) return;
+async function release({ table, contributions, isUncertain }: Commit, error: Error): Promise<void> {
+  if (error instanceof ResendError) return endAll(contributions, error.message);
+  if ((await table.drops.discardIfDropped()) || hasDroppedRows(contributions)) return;
   // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
   // converted to it.
   const mayFit = isUnstorable(error) || error instanceof LsnMovedError;
   if (mayFit && table.retries.commit.recordFailure(error) === 'retry') {
-    const moved = error instanceof LsnMovedError ? shares.filter(({ part }) => hasMoved(part, error)) : shares;
+    const moved =
+      error instanceof LsnMovedError ? contributions.filter(({ part }) => hasMoved(part, error)) : contributions;
     return endAll(moved, error.message);
   }
-  for (const share of shares) await table.commits.giveUp(share, error, isUncertain);
+  for (const contribution of contributions) await table.commits.giveUp(contribution, error, isUncertain);
 }
 
 const hasMoved = (part: LogTable, { committedLsns }: LsnMovedError): boolean =>
@@ -220,7 +224,7 @@ const hasMoved = (part: LogTable, { committedLsns }: LsnMovedError): boolean =>
 /** How long a commit may wait for the catalog. */
 const catalogMsMax = 120_000;
 
-const retryOptions = ({ context: { logger, stopping, metrics }, table, shares, slot }: Commit) => ({
+const retryOptions = ({ context: { logger, stopping, metrics }, table, contributions, slot }: Commit) => ({
   what: `commit to ${table.tenant}.${table.name}`,
   logger,
   signal: stopping,
@@ -231,18 +235,18 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, shares, s
     error instanceof ResendError ||
     error instanceof RepeatedWritesError ||
     (await table.drops.isDropped()) ||
-    hasDroppedRows(shares) ||
+    hasDroppedRows(contributions) ||
     table.retries.commit.recordFailure(error) === 'give-up',
   pause: (wait: () => Promise<void>) => slot.pause(wait),
 });
 
 /** Stores the rows of the chunks as files with the table's columns. */
 async function store(commit: Commit): Promise<ColdFile[]> {
-  const { context, table, shares } = commit;
+  const { context, table, contributions } = commit;
   const { stopping } = context;
   const { state } = table;
   const options = retryOptions(commit);
-  const chunks = shares.flatMap((share) => share.chunks);
+  const chunks = contributions.flatMap((contribution) => contribution.chunks);
   const schemas = unionFields(chunks.flatMap((chunk) => chunk.schemas));
   const evolve = async () => {
     // A signal's rows name their columns. Another engine may have dropped or renamed one before they were sent.
@@ -275,7 +279,7 @@ function storeChunks(commit: Commit, chunks: readonly Chunk[], isFinal: IsFinal)
 }
 
 async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
-  const { context, table, shares } = commit;
+  const { context, table, contributions } = commit;
   const options = retryOptions(commit);
   const { orphanAgeMsMin, deleteGraceMs } = context.config;
   const outdatedAt = performance.now() + Math.min(orphanAgeMsMin / 2, Math.max(deleteGraceMs, filesMsMin));
@@ -286,7 +290,8 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
       const isCommitted = await within(catalogMsMax, options.what, () => append(commit, cold));
       // The expected committed LSNs are updated here and not in `append`, which keeps running after a timeout. If it
       // updated them late, the retry would take the table for unchanged and add the same rows again.
-      if (isCommitted) for (const share of shares) share.part.committedLsn = committedLsnAfter(share);
+      if (isCommitted)
+        for (const contribution of contributions) contribution.part.committedLsn = committedLsnAfter(contribution);
       return isCommitted;
     });
   };
@@ -296,7 +301,7 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
       isFinal: (error) => {
         commit.isUncertain ||= !isClearNo(error);
         if (commit.isUncertain)
-          for (const { chunks } of shares) for (const chunk of chunks) chunk.mayBeCommitted = true;
+          for (const { chunks } of contributions) for (const chunk of chunks) chunk.mayBeCommitted = true;
         return options.isFinal(error);
       },
     });
@@ -320,7 +325,7 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
   }
 }
 
-const committedLsnAfter = ({ part, chunks }: Share): CommittedLsn => ({
+const committedLsnAfter = ({ part, chunks }: Contribution): CommittedLsn => ({
   epoch: part.log.epoch,
   lsn: chunks.at(-1)!.lastLsn,
 });
@@ -337,16 +342,18 @@ const isClearNo = (error: unknown): boolean =>
  * the meantime, or the table was dropped and its rows were discarded.
  */
 async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
-  const { context, table, shares, leftOut } = commit;
-  if (hasDroppedRows(shares)) return false;
+  const { context, table, contributions, leftOut } = commit;
+  if (hasDroppedRows(contributions)) return false;
   const { catalog, store, reader, stopping, now } = context;
   const { state, tenant: ns, name } = table;
-  const committedLsns = Object.fromEntries(shares.map((share) => [share.part.log.logId, committedLsnAfter(share)]));
-  const expectedLsns = Object.fromEntries(shares.map(({ part }) => [part.log.logId, part.committedLsn]));
+  const committedLsns = Object.fromEntries(
+    contributions.map((contribution) => [contribution.part.log.logId, committedLsnAfter(contribution)]),
+  );
+  const expectedLsns = Object.fromEntries(contributions.map(({ part }) => [part.log.logId, part.committedLsn]));
   const files = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, files);
   const target = { catalog, store, ns, table: name, base: state.base, reader, now };
-  const writes = table.committedWrites.recordOf(runsOf(shares).filter(({ run }) => !leftOut.has(run)));
+  const writes = table.committedWrites.recordOf(runsOf(contributions).filter(({ run }) => !leftOut.has(run)));
   const updates = async (base: TableMetadata) => {
     if (await findRepeated(commit, base)) throw new RepeatedWritesError('the table has some of these writes already');
     return [];
@@ -371,17 +378,17 @@ async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolea
   return true;
 }
 
-function endAll(shares: readonly Share[], reason: string): void {
-  for (const { part } of shares) part.log.end(new GrpcError(Status.ABORTED, `log ${part.log.logId}: ${reason}`));
+function endAll(contributions: readonly Contribution[], reason: string): void {
+  for (const { part } of contributions) part.log.end(new GrpcError(Status.ABORTED, `log ${part.log.logId}: ${reason}`));
 }
 
 function report(
-  { context: { metrics, logger }, table: { tenant, name }, shares, leftOut, copies }: Commit,
+  { context: { metrics, logger }, table: { tenant, name }, contributions, leftOut, copies }: Commit,
   cold: readonly ColdFile[],
   seconds: number,
 ): void {
   const skipped = [...leftOut].reduce((sum, run) => sum + run.rows, copies);
-  const rows = shares.flatMap(({ chunks }) => chunks).reduce((sum, chunk) => sum + chunk.rows, 0) - skipped;
+  const rows = contributions.flatMap(({ chunks }) => chunks).reduce((sum, chunk) => sum + chunk.rows, 0) - skipped;
   metrics.skipped(skipped);
   const bytes = cold.reduce((sum, { dataFile }) => sum + dataFile['file-size-in-bytes'], 0);
   metrics.committed(name, rows, bytes, seconds);

@@ -78,10 +78,10 @@ export class EarlyUploads {
   async #upload(table: TableWriter): Promise<void> {
     const { store, stopping: signal } = this.#context;
     await table.cutter.cutNow();
-    const shares = table.commits.committable(table.parts, Infinity);
+    const contributions = table.commits.committable(table.parts, Infinity);
     const chunks = this.#newAmong(
       table,
-      shares.flatMap((share) => share.chunks),
+      contributions.flatMap((contribution) => contribution.chunks),
     );
     if (chunks.flatMap(({ files }) => files).length > filesMax) throw new Error('the rows are in too many files');
     const folder = `${store.keyOf(table.state.metadata.location)}/data`;
@@ -92,6 +92,6 @@ export class EarlyUploads {
     };
     await Promise.all(chunks.map(upload));
     // Rows that were set aside or dropped meanwhile get their error, or are sent again.
-    if (chunks.every(({ state }) => state !== 'dropped')) acknowledge({ table, shares }, 'object_storage');
+    if (chunks.every(({ state }) => state !== 'dropped')) acknowledge({ table, contributions }, 'object_storage');
   }
 }

@@ -10,7 +10,7 @@ const workMax = 6_000_000;
 /** A commit writes the labels of all series. Without this allowance, a million would be committed every minute beside spans and logs. */
 const workPerSeriesMax = 20;
 /** SQL makes a chunk, and every later query has to read each of them. */
-const cutsMax = 32;
+const chunksMax = 32;
 
 /** Whether a table's rows may wait for `config.generationMs`. */
 export const mayWait = ({ parts }: TableWriter): boolean =>
@@ -28,9 +28,9 @@ export const waitsLong = ({ config }: WriterContext, { hasSeries, state }: Table
 export const pointBytesOf = ({ parts }: TableWriter): number =>
   parts.flatMap((part) => [part, ...part.chunks]).reduce((sum, { points }) => sum + (points?.bytes ?? 0), 0);
 
-function isLarge({ log, chunks, points }: LogTable, cutsAllowed: number): boolean {
+function isLarge({ log, chunks, points }: LogTable, chunksAllowed: number): boolean {
   const oldest = chunks.find((chunk) => chunk.points)?.points ?? points;
-  if (chunks.length > cutsAllowed) return true;
+  if (chunks.length > chunksAllowed) return true;
   return (
     oldest !== undefined && log.work - oldest.sinceWork >= Math.max(workMax, workPerSeriesMax * oldest.head.series.size)
   );
@@ -38,7 +38,7 @@ function isLarge({ log, chunks, points }: LogTable, cutsAllowed: number): boolea
 
 /** Whether a table has to be committed now, whatever the age of its rows is. */
 export function isFull({ config }: WriterContext, { parts }: TableWriter): boolean {
-  return parts.some((part) => isLarge(part, config.cutIntervalMs === undefined ? cutsMax : Infinity));
+  return parts.some((part) => isLarge(part, config.cutIntervalMs === undefined ? chunksMax : Infinity));
 }
 
 /**

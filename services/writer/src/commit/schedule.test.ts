@@ -20,7 +20,7 @@ it('lets a trickle of spans wait after a few commits, unless a client, the accep
     stream.through(lsn);
     return stream.acknowledged(lsn, 'memory');
   };
-  const committed = async () => (await harness.marks('default', 'traces')).a!.lsn;
+  const committed = async () => (await harness.committedLsns('default', 'traces')).a!.lsn;
   for (let lsn = 1; lsn <= 5; lsn++) await send(lsn).then(() => stream.acknowledged(lsn));
   await send(6);
   await sleep(200);

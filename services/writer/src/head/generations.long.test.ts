@@ -56,7 +56,7 @@ it('keeps points in memory, makes files for SQL, and commits one sorted run for 
   expect(all.files).toEqual([]);
   expect(await valuesIn(client, early.batches, 'm')).toEqual({ a: [2], b: [1] });
   expect(await valuesIn(client, all.batches, 'm')).toEqual({ a: [4, 2, 5], b: [1, 3], c: [6] });
-  expect(await harness.marks('default', 'metrics_gauge')).toEqual({ first: { epoch: 1, lsn: 1 } });
+  expect(await harness.committedLsns('default', 'metrics_gauge')).toEqual({ first: { epoch: 1, lsn: 1 } });
 
   await commit(client);
   await stream.acknowledged(3);

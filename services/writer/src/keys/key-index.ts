@@ -43,7 +43,7 @@ export class KeyIndex {
   readonly #deps: IndexedFilesDeps;
   readonly #connection: Connection;
   readonly #files: IndexedFiles;
-  readonly #turn = new Semaphore();
+  readonly #mutex = new Semaphore();
   #replacements = 0;
   #isPrepared = false;
 
@@ -59,7 +59,7 @@ export class KeyIndex {
    * @param replacement files whose rows are in the added ones, so that the commit removes them
    */
   deletesFor(metadata: TableMetadata, added: readonly NewDataFile[], replacement?: Replacement): Promise<RowDeletes> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       const live = await this.#files.follow(metadata, added);
       // A copied row that was deleted in the meantime must not replace the row that another engine has added for its key since.
       if (replacement) while (await this.#files.applyNext());
@@ -78,7 +78,7 @@ export class KeyIndex {
 
   /** Reads what the next commit needs, which takes long after a restart. Does nothing after it has succeeded once. */
   prepare(metadata: TableMetadata): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       if (!this.#isPrepared) await this.#files.follow(metadata);
       this.#isPrepared = true;
     });
@@ -89,9 +89,9 @@ export class KeyIndex {
    * @param keptSince compaction keeps deletions since this time, so they don't count; by default, it keeps none
    */
   async describe(metadata: TableMetadata, keptSince?: bigint): Promise<IndexedTable> {
-    await this.#turn.run(() => this.#files.follow(metadata));
-    while (await this.#turn.run(() => this.#files.applyNext())); // Commits get their turn in between.
-    return this.#turn.run(async () => {
+    await this.#mutex.run(() => this.#files.follow(metadata));
+    while (await this.#mutex.run(() => this.#files.applyNext())); // Commits get their turn in between.
+    return this.#mutex.run(async () => {
       const { data, deletes } = await this.#files.follow(metadata);
       const replaced = new Map<string, number>();
       const { schema } = this.#files;
@@ -110,7 +110,7 @@ export class KeyIndex {
    * Records which rows of a table's files are replaced or deleted from now on. End it when it isn't needed any more.
    */
   beginReplacement(metadata: TableMetadata, files: readonly DataFile[]): Promise<Replacement> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       this.#expectPositions(await this.#files.follow(metadata));
       while (await this.#files.applyNext()); // `describe` has usually applied them.
       const table = `${this.#files.schema}."left out ${++this.#replacements}"`;
@@ -125,7 +125,7 @@ export class KeyIndex {
   }
 
   endReplacement({ leftOut }: Replacement): Promise<void> {
-    return this.#turn.run(async () => void (await this.#connection.run(`DROP TABLE IF EXISTS ${leftOut}`)));
+    return this.#mutex.run(async () => void (await this.#connection.run(`DROP TABLE IF EXISTS ${leftOut}`)));
   }
 
   /** Throws ParquetError if it isn't known which rows are deleted by their positions: copies of them would exist again. */
@@ -138,7 +138,7 @@ export class KeyIndex {
   }
 
   close(): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       await this.#connection.run(`DROP SCHEMA IF EXISTS ${this.#files.schema} CASCADE`);
       await this.#connection.close();
     });

@@ -4,13 +4,13 @@ import { expect, it, jest } from '@jest/globals';
 import { arrowToIcebergSchema } from '@signaldb/iceberg';
 import { transactionMessage } from '@signaldb/protocol';
 import { tableFromArrays } from 'apache-arrow';
-import { Crowding } from '../pacing/crowding.ts';
+import { BackPressure } from '../pacing/back-pressure.ts';
 import { openHarness } from '../testing/harness.ts';
 
 it('holds a pipeline’s rows while the encoder is behind, and counts them as its work', async () => {
   const harness = await openHarness();
-  const isCrowded = jest.spyOn(Crowding.prototype, 'isCrowded', 'get').mockReturnValue(true);
-  const add = jest.spyOn(Crowding.prototype, 'add');
+  const isActive = jest.spyOn(BackPressure.prototype, 'isActive', 'get').mockReturnValue(true);
+  const add = jest.spyOn(BackPressure.prototype, 'add');
   try {
     const batch = tableFromArrays({ n: Int32Array.of(1, 2) }).batches[0]!;
     await harness.catalog.createNamespace('a');
@@ -31,7 +31,7 @@ it('holds a pipeline’s rows while the encoder is behind, and counts them as it
     ).toArray();
     await pause(300);
     expect(add).not.toHaveBeenCalled();
-    isCrowded.mockRestore();
+    isActive.mockRestore();
     expect(await committed).toHaveLength(1);
     expect(add.mock.calls).toEqual([[batch.data.byteLength], [-batch.data.byteLength]]);
   } finally {

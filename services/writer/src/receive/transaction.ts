@@ -97,7 +97,7 @@ class Transaction {
     this.#context = context;
     this.#table = table;
     this.#producer = producer;
-    this.#task = new Task(['bulk', tenant, 'pipelines'], { isReady: () => !context.crowding.isCrowded });
+    this.#task = new Task(['bulk', tenant, 'pipelines'], { isReady: () => !context.backPressure.isActive });
   }
 
   async add(batch: RecordBatch, signal: AbortSignal): Promise<void> {
@@ -187,11 +187,11 @@ class Transaction {
     this.#waitingBytes = 0;
     if (batches.length === 0) return;
     await this.#task.nextSlice();
-    const { encoder, crowding } = this.#context;
+    const { encoder, backPressure } = this.#context;
     const { state, catalogLock } = this.#table;
     const fitted = batches.map((batch) => state.planned.fit(batch));
-    crowding.add(bytes);
-    const { parts, schemas } = await state.layout.encode(encoder, fitted).finally(() => crowding.add(-bytes));
+    backPressure.add(bytes);
+    const { parts, schemas } = await state.layout.encode(encoder, fitted).finally(() => backPressure.add(-bytes));
     await catalogLock.run(async () => {
       for (const schema of schemas) await state.evolve(schema, this.#context.stopping);
     });

@@ -38,7 +38,7 @@ describe.each(['inproc', 'grpc'] as const)('a log’s stream over %s', (over) =>
       'iceberg_committed 3',
     ]);
     expect(await lsns()).toEqual(twoEach(1, 2, 3));
-    expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 3 } });
+    expect(await harness.committedLsns('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 3 } });
     stream.finish();
     await stream.ended;
   });
@@ -146,7 +146,7 @@ describe('epochs', () => {
     await Promise.race([one.writer.flush().catch(() => {}), old.ended.catch(() => {})]);
     await expect(old.ended).rejects.toMatchObject({ code: Status.ABORTED });
     expect(await lsns()).toEqual(twoEach(1, 2, 3));
-    expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 2, lsn: 3 } });
+    expect(await harness.committedLsns('default', 'traces')).toEqual({ a: { epoch: 2, lsn: 3 } });
     const late = openStream(one.client, { logId: 'a', epoch: 1 });
     late.send(spansOf([4]));
     await expect(late.ended).rejects.toMatchObject({ code: Status.FAILED_PRECONDITION });
@@ -187,7 +187,10 @@ describe('several logs, tenants and tables', () => {
     await Promise.all([a.acknowledged(3), b.acknowledged(11)]);
     expect(await lsns()).toEqual(twoEach(1, 3, 10, 11));
     expect(await lsns('other')).toEqual(twoEach(2));
-    expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 3 }, b: { epoch: 7, lsn: 11 } });
+    expect(await harness.committedLsns('default', 'traces')).toEqual({
+      a: { epoch: 1, lsn: 3 },
+      b: { epoch: 7, lsn: 11 },
+    });
     expect(await harness.catalog.listNamespaces()).toEqual(['default', 'other']);
   });
 });

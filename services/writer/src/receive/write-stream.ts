@@ -58,7 +58,7 @@ export async function* serveWriteStream(
     const marks = streams.tables.committedLsnsOf(log.logId);
     yield { appMetadata: logStreamOpened.encode({ logId: log.logId, epoch: log.epoch, marks, series: true }) };
     using _ = streams.context.heads.pressure.watch((seriesMemory) => log.reportMemory({ seriesMemory }));
-    using _crowding = streams.context.crowding.watch((isCrowded) => log.reportMemory({ isCrowded }));
+    using _backPressure = streams.context.backPressure.watch((isCrowded) => log.reportMemory({ isCrowded }));
     for await (const acknowledgement of log.acknowledgements()) yield { appMetadata: ackBytes(acknowledgement) };
   } finally {
     log.endInput();

@@ -5,7 +5,7 @@ import type { WriterContext } from '../writer-context.ts';
 import type { Refusals } from './refusals.ts';
 
 /** The part of one WAL that a commit contains. */
-export interface Share {
+export interface Contribution {
   readonly part: LogTable;
   readonly chunks: readonly Chunk[];
 }
@@ -19,9 +19,9 @@ export class CommitQueue {
   readonly #refusals: Refusals;
   readonly #onChange: () => void;
   /** The commits whose outcome isn't known yet. */
-  readonly #uncertain = new Set<readonly Share[]>();
+  readonly #uncertain = new Set<readonly Contribution[]>();
   /** The rows that are being committed, from the addition of their columns on. */
-  readonly storing = new Set<readonly Share[]>();
+  readonly storing = new Set<readonly Contribution[]>();
 
   /** @param onChange called when chunks were committed, set aside or discarded, and when the outcome of a commit is known */
   constructor(context: WriterContext, refusals: Refusals, onChange: () => void) {
@@ -36,7 +36,7 @@ export class CommitQueue {
   }
 
   /** The chunks that can be committed now: the oldest ones of each WAL, up to a size limit. */
-  committable(parts: readonly LogTable[], bytesMax: number): Share[] {
+  committable(parts: readonly LogTable[], bytesMax: number): Contribution[] {
     let bytes = 0;
     return parts.flatMap((part) => {
       const chunks: Chunk[] = [];
@@ -53,26 +53,26 @@ export class CommitQueue {
    * Runs a commit of these rows. Until it has ended, it isn't known whether they are in the table. Their stream may end
    * before that, and then they are sent again.
    */
-  async during<T>(shares: readonly Share[], commit: () => Promise<T>): Promise<T> {
-    this.#uncertain.add(shares);
+  async during<T>(contributions: readonly Contribution[], commit: () => Promise<T>): Promise<T> {
+    this.#uncertain.add(contributions);
     try {
       return await commit();
     } finally {
-      this.#uncertain.delete(shares);
+      this.#uncertain.delete(contributions);
       this.#onChange();
     }
   }
 
   /** The part of a WAL whose row with this LSN is being committed. */
   partBeingCommitted(logId: string, lsn: number): LogTable | undefined {
-    const shares = [...this.#uncertain].flat();
-    const isIn = ({ part, chunks }: Share) =>
+    const contributions = [...this.#uncertain].flat();
+    const isIn = ({ part, chunks }: Contribution) =>
       part.log.logId === logId && chunks[0]!.firstLsn <= lsn && lsn <= chunks.at(-1)!.lastLsn;
-    return shares.find(isIn)?.part;
+    return contributions.find(isIn)?.part;
   }
 
   /** Call this when the rows are in the table. */
-  settle({ part, chunks }: Share): void {
+  settle({ part, chunks }: Contribution): void {
     for (const chunk of chunks) if (chunk.state === 'hot') this.#end(chunk, 'committed');
     this.forget(part, chunks);
   }
@@ -81,7 +81,7 @@ export class CommitQueue {
    * Sets rows aside that can't be committed, in the form of their hot files. `isUncertain` means that an earlier commit
    * may have succeeded.
    */
-  async giveUp({ part, chunks }: Share, reason: Error, isUncertain: boolean): Promise<void> {
+  async giveUp({ part, chunks }: Contribution, reason: Error, isUncertain: boolean): Promise<void> {
     for (const chunk of chunks) {
       const { log, firstLsn, lastLsn } = chunk;
       if (chunk.state === 'hot' && chunk.points)

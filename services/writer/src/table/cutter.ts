@@ -176,7 +176,7 @@ export class Cutter {
     };
     part.chunks.push(chunk);
     this.#context.memory.take(notesBytes(chunk));
-    this.#context.crowding.add(taken.bytes);
+    this.#context.backPressure.add(taken.bytes);
     chunk.ready = (reason ? this.#giveUp(part, chunk, taken.rows, reason) : this.#make(chunk, taken, isCommitDue))
       .catch((error) => {
         // The stream has ended, or the rows could neither be stored nor set aside. They will be sent again.
@@ -191,7 +191,7 @@ export class Cutter {
         if (!chunk.points) chunk.received = undefined;
         this.#context.recentBatches.release(taken.rows);
         this.#context.memory.give(taken.bytes);
-        this.#context.crowding.add(-taken.bytes);
+        this.#context.backPressure.add(-taken.bytes);
       });
     if (reason) taken.points?.release();
   }

@@ -379,7 +379,7 @@ describe('rows that come from two logs to two writers', () => {
     await b.send(writes([1]));
     await b.commit(1);
     expect(await stored()).toEqual(twoEach(1, 2, 3));
-    expect((await harness.marks('default', 'traces')).b).toEqual({ epoch: 1, lsn: 1 });
+    expect((await harness.committedLsns('default', 'traces')).b).toEqual({ epoch: 1, lsn: 1 });
   });
 
   it('are hidden from queries by a writer that takes a log over, before it commits', async () => {

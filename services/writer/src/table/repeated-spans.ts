@@ -45,7 +45,7 @@ export class RepeatedSpans {
   readonly #table: TableHandle;
   readonly #seed: number;
   readonly #sampler = new SpanSampler();
-  readonly #turn = new Semaphore();
+  readonly #mutex = new Semaphore();
   /** By WAL, the last LSN whose spans have fingerprints. A new stream sends rows again. */
   readonly #notedLsns = new Map<string, number>();
   readonly #ownSnapshots = new Set<string>();
@@ -97,7 +97,7 @@ export class RepeatedSpans {
 
   /** Takes the fingerprints of the spans that other writers or an earlier process have committed. Throws ObjectStoreError. */
   learn(metadata: TableMetadata): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       if (this.knows(metadata)) return;
       const { spanFingerprints } = this.#context;
       const addAll = async (file: ByteReader) => {

@@ -12,7 +12,7 @@ export class TableHandle {
   /** Only for user tables: distinguishes the table from earlier and later ones with the same name. */
   readonly uuid: string | undefined;
   readonly state: TableState;
-  /** Its share of each WAL that has an open stream and has sent rows for it. The array is replaced, never changed. */
+  /** Its part of each WAL that has an open stream and has sent rows for it. The array is replaced, never changed. */
   parts: readonly LogTable[] = [];
   /** Held during calls to the catalog. */
   readonly catalogLock = new Semaphore();

@@ -111,8 +111,8 @@ export interface ScriptedStream {
   readonly acks: readonly Ack[];
   /** Acknowledgements with an error, for rows that won't be in their table. */
   readonly refused: readonly LogStreamAck[];
-  /** The writer's reports of whether it is crowded. */
-  readonly crowding: readonly boolean[];
+  /** The writer's reports of back-pressure. */
+  readonly backPressure: readonly boolean[];
   /** Resolves when the writer has ended the stream without an error. Rejects with the error otherwise. */
   readonly ended: Promise<void>;
   send(...rows: readonly LogRows[]): void;
@@ -144,7 +144,7 @@ export function openStream(
   const abort = new AbortController();
   const acks: Ack[] = [];
   const refused: LogStreamAck[] = [];
-  const crowding: boolean[] = [];
+  const backPressure: boolean[] = [];
   const opened = Promise.withResolvers<{ epoch: number; marks: Readonly<Record<string, number>> }>();
   const queued = new WakeUp();
   const heard = new WakeUp();
@@ -187,7 +187,7 @@ export function openStream(
         else {
           const ack = logStreamAck.parse(appMetadata!);
           if (ack.error) refused.push(ack);
-          else if (ack.isCrowded !== undefined) crowding.push(ack.isCrowded);
+          else if (ack.isCrowded !== undefined) backPressure.push(ack.isCrowded);
           else acks.push({ lsn: ack.lsn, level: ack.durabilityLevel, ...(ack.tableName && { table: ack.tableName }) });
         }
         isFirst = false;
@@ -208,7 +208,7 @@ export function openStream(
     opened: opened.promise,
     acks,
     refused,
-    crowding,
+    backPressure,
     ended,
     send(...rows) {
       for (const { tenant = 'default', table, batch, definitions, repeatKeys = [], ...header } of rows) {

@@ -30,7 +30,7 @@ export interface Harness {
   start(config?: Partial<WriterConfig>, options?: StartOptions): Promise<StartedWriter>;
   /** The rows of a table's current snapshot. DuckDB reads them from the files, see `query`. */
   files(tenant: string, table: string): Promise<string[]>;
-  marks(tenant: string, table: string): Promise<Record<string, { epoch: number; lsn: number }>>;
+  committedLsns(tenant: string, table: string): Promise<Record<string, { epoch: number; lsn: number }>>;
   /** Makes the catalog read metadata files again. */
   forgetMetadata(): void;
   close(): Promise<void>;
@@ -124,7 +124,7 @@ export async function openHarness({
       const plan = await planFiles({ metadata, store });
       return plan.files.map(({ file }) => file['file-path'].replace('file://', ''));
     },
-    async marks(tenant, table) {
+    async committedLsns(tenant, table) {
       return committedLsnsOf((await catalog.loadTable(tenant, table)).metadata);
     },
     forgetMetadata() {

@@ -9,7 +9,7 @@ import { AvroError } from './avro-error.ts';
 
 /** Smaller blocks are compressed synchronously, because another thread would cost more than it saves. */
 const asyncBytesMin = 32 * 1024;
-/** Each chunk takes a turn of the event loop. */
+/** Each chunk takes an iteration of the event loop. */
 const inflatedChunkBytes = 256 * 1024;
 const checksumBytes = 4;
 

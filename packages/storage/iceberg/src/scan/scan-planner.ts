@@ -1,7 +1,7 @@
 // Scan planning for clients that don't read manifests themselves. Nothing is remembered between two requests.
 
 import { randomUUID } from 'node:crypto';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { ObjectStore } from '@signaldb/object-store';
 import { badRequest, CatalogError } from '../catalog-error.ts';
 import { type Long, parseJson, stringifyJson } from '../json.ts';
@@ -239,7 +239,7 @@ async function filesOf(
     const spec = specById(metadata, entry.file['spec-id']);
     if (isWanted(entry) && mayMatchFilter(filter, entry.file, spec)) matching.push(entry);
     if (performance.now() - pausedAt < workMsMax) continue;
-    await nextTurn();
+    await nextIteration();
     pausedAt = performance.now();
   }
   expectSmallAnswer(matching.length, request);

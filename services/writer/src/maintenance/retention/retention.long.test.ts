@@ -54,11 +54,11 @@ describe('retention by age', () => {
     const started = await harness.start({ ...still, retention: '*=2d, kept/*=forever' });
     await commitHours(started, [-72, -50, -49, -48, -47, 0]);
     await commitHours(started, [-72, 0], 'kept');
-    const marks = await harness.marks('default', 'traces');
+    const marks = await harness.committedLsns('default', 'traces');
     await started.writer.maintain();
     expect(await hoursOf()).toEqual([-48, -47, 0]);
     expect(await hoursOf('kept')).toEqual([-72, 0]);
-    expect(await harness.marks('default', 'traces')).toEqual(marks);
+    expect(await harness.committedLsns('default', 'traces')).toEqual(marks);
     shiftMs = 2 * hourMs;
     await started.writer.maintain();
     expect(await hoursOf()).toEqual([-2]);

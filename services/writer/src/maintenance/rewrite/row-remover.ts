@@ -40,7 +40,7 @@ const attemptsMax = 5;
 export class RowRemover {
   readonly #context: MaintenanceContext;
   /** Each removal has a database of its own, whose memory is needed only once. */
-  readonly #turn = new Semaphore();
+  readonly #mutex = new Semaphore();
 
   constructor(context: MaintenanceContext) {
     this.#context = context;
@@ -48,7 +48,7 @@ export class RowRemover {
 
   /** @throws GrpcError ABORTED if the table has changed, and then nothing was removed */
   remove(table: MaintainedTable, removal: Removal): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#mutex.run(async () => {
       const spill = this.#context.hotFiles.scratchPath();
       const database = new SortDatabase(spill);
       const stopping = AbortSignal.any([this.#context.stopping, removal.signal]);

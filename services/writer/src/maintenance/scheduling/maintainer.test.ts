@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import type { ServiceEntry } from '@signaldb/protocol';
-import { maintainerOf, turnOf } from './maintainer.ts';
+import { maintainerOf, shardOf } from './maintainer.ts';
 
 const writer = (serviceId: string) => ({ serviceId }) as ServiceEntry;
 const tenants = Array.from({ length: 20 }, (_, i) => `tenant-${i}`);
@@ -21,7 +21,7 @@ it.each([
   ['a writer that the others take for lost', [writer('a'), writer('b')], 'traces', ['0/2', '1/2', '']],
   ['one writer', [writer('a')], 'traces', ['', '', '']],
   ['another table', [writer('a'), writer('b')], 'orders', ['', '', '']],
-])('divides the hours with %s', (_, writers, table, turns) => {
-  const found = ['a', 'b', 'c'].map((id) => turnOf(writers, id, table));
-  expect(found.map((turn) => (turn ? `${turn.place}/${turn.count}` : ''))).toEqual(turns);
+])('divides the hours with %s', (_, writers, table, shards) => {
+  const found = ['a', 'b', 'c'].map((id) => shardOf(writers, id, table));
+  expect(found.map((shard) => (shard ? `${shard.place}/${shard.count}` : ''))).toEqual(shards);
 });

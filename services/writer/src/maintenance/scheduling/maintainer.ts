@@ -1,7 +1,7 @@
 import { rendezvous } from '@signaldb/cluster';
 import type { ServiceEntry } from '@signaldb/protocol';
 
-/** A writer of 0.7 follows `maintainerOf` and `turnOf` only if all writers have registered this. */
+/** A writer of 0.7 follows `maintainerOf` and `shardOf` only if all writers have registered this. */
 export const maintainerMetadata = { maintenance: 'round-robin', maintained_hours: 'round-robin' } as const;
 
 /** These have nearly all of a tenant's rows. All writers have to agree on the list and its order. */
@@ -25,13 +25,13 @@ export function maintainerOf(
 }
 
 /** Of the hours of a large table, a writer has each `count`th. Merged days go round in the same way. */
-export interface Turn {
+export interface Shard {
   readonly place: number;
   readonly count: number;
 }
 
 /** Which hours of a table a writer compacts and rolls up. Undefined if one writer does all of them. */
-export function turnOf(writers: readonly ServiceEntry[], serviceId: string, table: string): Turn | undefined {
+export function shardOf(writers: readonly ServiceEntry[], serviceId: string, table: string): Shard | undefined {
   const ids = writers.map((writer) => writer.serviceId).sort();
   const [own, offset] = [ids.indexOf(serviceId), largeTables.indexOf(table)];
   if (ids.length < 2 || own < 0 || offset < 0) return undefined;

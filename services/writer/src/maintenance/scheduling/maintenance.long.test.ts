@@ -60,7 +60,7 @@ describe('compaction', () => {
     expect(await content()).toEqual(before);
     expect((await readFooter(await readFile(file!))).row_groups).toHaveLength(1);
     expect(openTraceFilter(await readFile(`${file}.trace-filter`)).entries).toBe(12);
-    expect(await harness.marks('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 6 } });
+    expect(await harness.committedLsns('default', 'traces')).toEqual({ a: { epoch: 1, lsn: 6 } });
     await commitEach(started, 7, 8, 2);
     expect(await content()).toHaveLength(16);
   });

@@ -19,11 +19,11 @@ import { TableSizes } from '../retention/table-sizes.ts';
 import type { TableBacklog } from './backlog.ts';
 import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
-import { createLane, inLanes, type Lane } from './lanes.ts';
 import { isDue, maintainTable } from './maintain-table.ts';
-import type { Turn } from './maintainer.ts';
+import type { Shard } from './maintainer.ts';
 import { StoreSpace } from './store-space.ts';
 import { Visits } from './visits.ts';
+import { createWorker, inWorkers, type MaintenanceWorker } from './workers.ts';
 
 export interface Maintenance {
   readonly context: MaintenanceContext;
@@ -40,8 +40,8 @@ export interface MaintenanceOptions {
   readonly dataDir: string;
   /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
   readonly isOwn: (tenant: string, table: string) => boolean;
-  /** This writer's turn among those that divide the hours of a table once it is large. */
-  readonly turnOf?: (table: string) => Turn | undefined;
+  /** This writer's shard among those that divide the hours of a table once it is large. */
+  readonly shardOf?: (table: string) => Shard | undefined;
   /** Default: 1. */
   readonly tablesAtOnce?: number;
 }
@@ -63,23 +63,24 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
   const { config, logger, metrics } = context;
   const stop = new AbortController();
   const stopping = AbortSignal.any([context.stopping, stop.signal]);
-  const lanes = Array.from({ length: tablesAtOnce }, () => createLane(config.encoderThreads > 0));
+  const workers = Array.from({ length: tablesAtOnce }, () => createWorker(config.encoderThreads > 0));
   const deletions = new Deletions(context.store, config.deleteGraceMs);
-  const own = { ...context, stopping, ...lanes[0]!, deletions };
+  const own = { ...context, stopping, ...workers[0]!, deletions };
   const space = new StoreSpace(context);
-  const room = { lanes, hasRoom: () => !context.guard.isShort && !space.isShort };
+  const room = { workers, hasRoom: () => !context.guard.isShort && !space.isShort };
   const sizes = new TableSizes(own);
   const saved = space.dir === undefined ? undefined : new SavedDeletions(own, join(dataDir, 'deletions.json'));
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
   const namesOfVisits = new WeakMap<Visits, Pick<TableBacklog, 'tenant' | 'name'>>();
   /** A small table's work costs less than the further visits would. */
-  const turnOf = ({ name, state }: MaintainedTable): Turn | undefined =>
+  const shardOf = ({ name, state }: MaintainedTable): Shard | undefined =>
     state.signal && Number(currentSnapshot(state.metadata)?.summary['total-records']) >= tableRowsMin
-      ? options.turnOf?.(name)
+      ? options.shardOf?.(name)
       : undefined;
-  const mayDivide = (name: string): boolean => options.turnOf?.(name) !== undefined;
-  const takesPart = (table: MaintainedTable): boolean => isOwn(table.tenant, table.name) || turnOf(table) !== undefined;
+  const mayDivide = (name: string): boolean => options.shardOf?.(name) !== undefined;
+  const takesPart = (table: MaintainedTable): boolean =>
+    isOwn(table.tenant, table.name) || shardOf(table) !== undefined;
 
   const failed: FailedTries = new Map();
   /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
@@ -112,19 +113,19 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     isBehind = false;
     await forgetDropped();
     const allTablesMs = Math.min(config.allTablesIntervalMs, space.pace.allTablesMs);
-    const isAllTurn = isWhole || performance.now() - allVisitedMs >= allTablesMs;
-    if (isAllTurn) dropped.clear();
+    const visitsAll = isWhole || performance.now() - allVisitedMs >= allTablesMs;
+    if (visitsAll) dropped.clear();
     const isThere = ({ state }: MaintainedTable) => !dropped.has(state.metadata['table-uuid']);
     const open = [...tables.all()].filter((table) => table.state.isConfirmed && !table.drops.isGone && isThere(table));
-    if (isAllTurn) await sizes.survey();
+    if (visitsAll) await sizes.survey();
     else sizes.update(open);
-    await inLanes(open.values(), room, async (table, lane) => {
+    await inWorkers(open.values(), room, async (table, worker) => {
       if (stopping.aborted) return;
       const isGone = () => table.drops.checkGone();
-      const how = { isForced: isWhole, isGone, isStale: isAllTurn, hasBurstEnded: afterBurst.has(table) };
+      const how = { isForced: isWhole, isGone, isStale: visitsAll, hasBurstEnded: afterBurst.has(table) };
       // Others may have made the table large since this writer's last commit.
-      if (isAllTurn && !takesPart(table) && mayDivide(table.name)) await catchUp(table);
-      if (takesPart(table)) await visit(table, lane, how);
+      if (visitsAll && !takesPart(table) && mayDivide(table.name)) await catchUp(table);
+      if (takesPart(table)) await visit(table, worker, how);
       else visits.get(table.state.metadata['table-uuid'])?.assign(false, undefined);
       await retireColumns(own, table).catch((err) => {
         if (!stopping.aborted) logger.warn({ err, tenant: table.tenant, table: table.name }, 'cannot retire columns');
@@ -132,10 +133,10 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     });
     if (stopping.aborted) return;
     // If other writers have created a dropped table again, it is one of the others.
-    if (isAllTurn) await visitOthers(open.filter(isThere), isWhole);
-    const isUploadsTurn =
+    if (visitsAll) await visitOthers(open.filter(isThere), isWhole);
+    const areUploadsDue =
       config.orphanIntervalMs > 0 && performance.now() - uploadsCleanedMs >= config.orphanIntervalMs;
-    if (isUploadsTurn && isOwn('', 'uploads')) await cleanUploads();
+    if (areUploadsDue && isOwn('', 'uploads')) await cleanUploads();
     await restoreSetAside(own, { tables, isOwn, failed }).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'rows that were set aside cannot be listed');
     });
@@ -180,7 +181,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     const names = new Set(open.map(({ tenant, name }) => `${tenant}/${name}`));
     const awake = new Set([...open.map(({ tenant }) => tenant), ...sizes.largeTenants]);
     if (isForced || space.isShort) dormant.clear();
-    const leftOut = dormant.beginTurn(awake);
+    const leftOut = dormant.beginRound(awake);
     for (const uuid of [...leftOut.values()].flat()) known.add(uuid);
     const visited = new Map<string, string[]>();
     const others = allTables(own, {
@@ -195,13 +196,13 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       },
     });
     try {
-      await inLanes(others, room, async (table, lane) => {
+      await inWorkers(others, room, async (table, worker) => {
         const { 'table-uuid': uuid } = table.state.metadata;
         if (!takesPart(table)) return;
         known.add(uuid);
         visited.get(table.tenant)!.push(uuid);
         const wasSettled = isSettled(table);
-        await visit(table, lane, { isForced });
+        await visit(table, worker, { isForced });
         if (!wasSettled || !isSettled(table)) awake.add(table.tenant);
         if (visits.get(uuid)!.isBehind) allVisitedMs = Number.NEGATIVE_INFINITY;
         context.keys.forget(uuid); // this memory is only for tables that are written to
@@ -213,7 +214,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     }
   }
 
-  async function visit(table: MaintainedTable, lane: Lane, options: VisitOptions): Promise<void> {
+  async function visit(table: MaintainedTable, worker: MaintenanceWorker, options: VisitOptions): Promise<void> {
     const { isForced, isGone, isStale = false, hasBurstEnded = false } = options;
     const uuid = table.state.metadata['table-uuid'];
     const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
@@ -229,7 +230,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
         dropped.add(uuid);
         return;
       }
-      known.assign(isOwn(table.tenant, table.name), turnOf(table));
+      known.assign(isOwn(table.tenant, table.name), shardOf(table));
       if (!known.isMaintainer && !known.compaction.isOwn) return;
       await saved?.resume(table);
       const current = sizes.configFor(space.configOf(table.state.signal !== undefined));
@@ -237,13 +238,13 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
         known.isMaintainer &&
         (sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state, current, context.now()) > 0));
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
-      if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
+      if (context.guard.isShort) await Promise.all([worker.database.close(), worker.jobs.close()]);
       await context.guard.room(stopping);
       known.compaction.isManual = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
       // Compaction also saves space.
       const overload = space.isShort || sizes.isTooLarge(table) ? undefined : context.overload;
-      await maintainTable({ ...own, ...lane, config: current, overload }, table, known);
+      await maintainTable({ ...own, ...worker, config: current, overload }, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
       known.failures = 0;
     } catch (error) {
@@ -263,7 +264,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all(lanes.flatMap(({ database, jobs }) => [database.close(), jobs.closeIfIdle()])))
+      .finally(() => Promise.all(workers.flatMap(({ database, jobs }) => [database.close(), jobs.closeIfIdle()])))
       .finally(() => saved?.save())
       .finally(() => {
         running = undefined;
@@ -312,7 +313,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       stop.abort(new Error('maintenance was stopped'));
       await next;
       await running;
-      await Promise.all(lanes.map(({ jobs }) => jobs.close()));
+      await Promise.all(workers.map(({ jobs }) => jobs.close()));
     },
   };
 }

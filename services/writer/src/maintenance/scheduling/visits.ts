@@ -4,7 +4,7 @@ import { CompactionNotes } from '../compaction/compaction.ts';
 import { IndexState } from '../index/index-state.ts';
 import type { RollUpHistories } from '../index/update-roll-ups.ts';
 import type { StoredTimes } from '../retention/file-times.ts';
-import type { Turn } from './maintainer.ts';
+import type { Shard } from './maintainer.ts';
 
 /** What is remembered about a table between two visits. */
 export class Visits {
@@ -34,7 +34,7 @@ export class Visits {
   retryAtMs = 0;
   /** Whether this writer also applies the steps that aren't divided by hours. */
   isMaintainer = true;
-  #turn: Turn | undefined;
+  #shard: Shard | undefined;
 
   constructor(orphanIntervalMs: number) {
     // The searches of different tables are spread over time, also after a restart.
@@ -42,16 +42,16 @@ export class Visits {
   }
 
   /** Says which part of the work is this writer's from now on. */
-  assign(isMaintainer: boolean, turn: Turn | undefined): void {
-    const isSameTurn = turn?.place === this.#turn?.place && turn?.count === this.#turn?.count;
-    if (isSameTurn && isMaintainer === this.isMaintainer) return;
+  assign(isMaintainer: boolean, shard: Shard | undefined): void {
+    const isSameShard = shard?.place === this.#shard?.place && shard?.count === this.#shard?.count;
+    if (isSameShard && isMaintainer === this.isMaintainer) return;
     this.isMaintainer = isMaintainer;
-    this.#turn = turn;
+    this.#shard = shard;
     this.done = undefined;
     this.behindSinceMs.clear();
     this.compaction = new CompactionNotes();
-    this.compaction.isOwn = turn && ((partition) => Math.abs(partition) % turn.count === turn.place);
-    this.index.isShared = turn !== undefined;
+    this.compaction.isOwn = shard && ((partition) => Math.abs(partition) % shard.count === shard.place);
+    this.index.isShared = shard !== undefined;
   }
 
   get isBehind(): boolean {

@@ -20,7 +20,7 @@ afterEach(async () => {
 });
 
 async function serve(options: GrpcServerOptions = {}, port = 0) {
-  const seen = { lanes: 0, sentParts: 0, reports: [] as CallReport[] };
+  const seen = { streams: 0, sentParts: 0, reports: [] as CallReport[] };
   const [waiting, proceed] = [Promise.withResolvers<CallContext>(), Promise.withResolvers<void>()];
   const service: Partial<FlightService> = {
     async *doAction({ type, body }, context) {
@@ -38,7 +38,7 @@ async function serve(options: GrpcServerOptions = {}, port = 0) {
     },
   };
   const server = createGrpcServer({
-    lanes: { paths, admit: () => void seen.lanes++ },
+    lanes: { paths, admit: () => void seen.streams++ },
     onCallEnd: (report) => seen.reports.push(report),
     ...options,
   });
@@ -54,7 +54,7 @@ async function serve(options: GrpcServerOptions = {}, port = 0) {
   };
 }
 
-/** A client that has made one call, and has the server's response to the lane that it then opened. */
+/** A client that has made one call, and has the server's response to the pooled stream that it then opened. */
 async function connected(options: GrpcServerOptions = {}) {
   const served = await serve(options);
   const client = connectFlight(`${options.tls ? 'grpc+tls' : 'grpc'}://127.0.0.1:${served.port}`, {
@@ -67,7 +67,7 @@ async function connected(options: GrpcServerOptions = {}) {
   const ask = async (type: string, text = '', call?: CallOptions) =>
     (await all(client.doAction({ type, body: Buffer.from(text) }, call))).map(String);
   await ask('echo');
-  // These take no lane. The second one is sent after the server has responded to everything before the first.
+  // These take no pooled stream. The second one is sent after the server has responded to everything before the first.
   for (let i = 0; i < 2; i++) await ask('echo', '', { onHeaders() {} });
   served.seen.reports.length = 0;
   return { ...served, client, ask };
@@ -76,15 +76,15 @@ async function connected(options: GrpcServerOptions = {}) {
 it.each([
   ['TCP', {}],
   ['TLS', { tls: { cert: pem('crt'), key: pem('key') } }],
-])('opens no call after the first lane over %s, and reports each', async (_, options) => {
+])('opens no call after the first pooled stream over %s, and reports each', async (_, options) => {
   const { ask, client, seen } = await connected(options);
   for (const text of ['', '\0', 'a\nb']) {
     expect(await ask('echo', text)).toEqual([text]);
     const [first, second] = await all(client.doGet(Buffer.from(text)));
     expect([first!.schema!.names, second!.batch!.get(0)!.text]).toEqual([['text'], text]);
   }
-  expect(seen.lanes).toBe(1);
-  expect(seen.reports).toMatchObject([...paths, ...paths, ...paths].map((path) => ({ path, code: 0, isOnLane: true })));
+  expect(seen.streams).toBe(1);
+  expect(seen.reports).toMatchObject([...paths, ...paths, ...paths].map((path) => ({ path, code: 0, isPooled: true })));
 });
 
 it('keeps the responses of concurrent calls apart, and lets none wait for another', async () => {
@@ -101,7 +101,7 @@ it('authenticates each call', async () => {
   const { ask, seen } = await connected();
   for (const name of ['bob', 'cy'])
     expect(await ask('who', '', { metadata: { authorization: `Bearer ${name}` } })).toEqual([name]);
-  expect(seen.reports).toMatchObject([{ isOnLane: true }, { isOnLane: true }]);
+  expect(seen.reports).toMatchObject([{ isPooled: true }, { isPooled: true }]);
 });
 
 it.each<[string, string, string, CallOptions]>([
@@ -118,15 +118,15 @@ it.each<[string, string, string, CallOptions]>([
       metadata.get('hint'),
       metadata.get('x-arrow-status'),
     ]);
-  const onLane = await failure();
-  expect(onLane).toEqual(await failure());
-  expect(seen.reports.map(({ code, isOnLane }) => [code, isOnLane])).toEqual([
-    [onLane[0], true],
-    [onLane[0], undefined],
+  const pooled = await failure();
+  expect(pooled).toEqual(await failure());
+  expect(seen.reports.map(({ code, isPooled }) => [code, isPooled])).toEqual([
+    [pooled[0], true],
+    [pooled[0], undefined],
   ]);
 });
 
-it('sends a request that is too large for a lane as an ordinary call', async () => {
+it('sends a request that is too large for a pooled stream as an ordinary call', async () => {
   const { client } = await connected();
   expect(await all(client.doGet(Buffer.alloc(70_000, 'x')))).toHaveLength(2);
 });
@@ -139,7 +139,7 @@ it('passes on the deadline and a cancellation', async () => {
   expect(deadline!.getTime()).toBeGreaterThan(Date.now());
   abort.abort();
   await Promise.all([once(signal, 'abort'), expect(asking).rejects.toMatchObject({ code: Status.CANCELLED })]);
-  expect(seen.reports).toMatchObject([{ code: Status.CANCELLED, isOnLane: true }]);
+  expect(seen.reports).toMatchObject([{ code: Status.CANCELLED, isPooled: true }]);
 });
 
 it('gives the next call nothing of one that has timed out', async () => {
@@ -149,17 +149,17 @@ it('gives the next call nothing of one that has timed out', async () => {
   expect(await ask('echo', 'next')).toEqual(['next']);
 });
 
-it('slows the server for a slow reader, and keeps the lane', async () => {
+it('slows the server for a slow reader, and keeps the pooled stream', async () => {
   const { ask, client, seen } = await connected();
   const parts = client.doAction({ type: 'flood', body: Buffer.alloc(0) });
   await sleep(150);
   expect(seen.sentParts).toBeLessThan(25);
   expect((await all(parts)).map(({ length }) => length)).toEqual(Array(40).fill(1 << 20));
   expect(await ask('echo', 'next')).toEqual(['next']);
-  expect(seen.reports).toMatchObject([{ isOnLane: true }, { isOnLane: true }]);
+  expect(seen.reports).toMatchObject([{ isPooled: true }, { isPooled: true }]);
 });
 
-it('lets a stop wait for a running call, but not for its lane', async () => {
+it('lets a stop wait for a running call, but not for its pooled stream', async () => {
   const { ask, server, waiting, proceed } = await connected();
   const asking = ask('wait', 'done');
   await waiting;
@@ -179,10 +179,10 @@ it('repeats a call that crosses the stop of its server at the next one', async (
 });
 
 it.each([
-  ['knows no lanes', undefined],
-  ['rejects the lane', { paths, admit: () => Promise.reject(new GrpcError(Status.UNAUTHENTICATED, 'no')) }],
+  ['knows no pooled streams', undefined],
+  ['rejects the pooled stream', { paths, admit: () => Promise.reject(new GrpcError(Status.UNAUTHENTICATED, 'no')) }],
 ])('makes ordinary calls if the server %s', async (_, lanes) => {
   const { ask, seen } = await connected({ lanes });
   expect(await ask('echo', 'a')).toEqual(['a']);
-  expect(seen.reports.map(({ code, isOnLane }) => [code, isOnLane])).toEqual([[Status.OK, undefined]]);
+  expect(seen.reports.map(({ code, isPooled }) => [code, isPooled])).toEqual([[Status.OK, undefined]]);
 });

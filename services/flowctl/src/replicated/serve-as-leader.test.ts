@@ -10,7 +10,7 @@ import { createLogger, createMetrics, createReadiness, defineConfig, loadConfig 
 import { flowctlConfig } from '../config.ts';
 import { startOnlyNode } from '../testing/only-node.ts';
 import { ReplicatedState } from './replicated-state.ts';
-import { serveInTurn } from './serve-in-turn.ts';
+import { serveAsLeader } from './serve-as-leader.ts';
 
 it('corrects the entry of a former leader that arrives late', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-turn-'));
@@ -18,7 +18,7 @@ it('corrects the entry of a former leader that arrives late', async () => {
   const state = new ReplicatedState();
   const server = await startOnlyNode(dir, state);
   await server.read();
-  const turn = await serveInTurn({
+  const services = await serveAsLeader({
     config: loadConfig(defineConfig({ flowctl: flowctlConfig }), { argv }).flowctl,
     store: createLocalStore({ dir: join(dir, 'warehouse') }),
     logger: createLogger({ level: 'silent' }),
@@ -36,12 +36,12 @@ it('corrects the entry of a former leader that arrives late', async () => {
     return state.serving?.id;
   };
   try {
-    turn.check();
+    services.check();
     expect(await serving()).toBe('one');
     await server.propose(state.servingEntry({ id: 'two', grpcPort: 1, httpPort: 1 }));
     expect(await serving()).toBe('one');
   } finally {
-    await turn.close();
+    await services.close();
     await server.close();
     rmSync(dir, { recursive: true, force: true });
   }

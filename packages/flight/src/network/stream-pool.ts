@@ -1,15 +1,15 @@
-// The client's side of lanes: streams that stay open and carry one call at a time. See `lanePath` of @signaldb/grpc.
+// A pool of streams that stay open and carry one call at a time. See `pooledStreamPath` of @signaldb/grpc.
 //
-// A call never waits for a lane. Without an idle one, it is an ordinary call, and its success opens a lane for later
-// calls. A lane is used only while new calls use its connection too. So a server that has restarted, hangs or knows no
-// lanes does to a call what it would do without them.
+// A call never waits for a stream. Without an idle one, it is an ordinary call, and its success opens a stream for later
+// calls. A stream is used only while new calls use its connection too. So a server that has restarted, hangs or doesn't
+// support the pool does to a call what it would do without it.
 import { EventEmitter } from 'node:events';
 import {
-  encodeLaneRequest,
+  encodePooledRequest,
   GrpcError,
   isEndOfCall,
-  lanePath,
-  laneRequestBytesMax,
+  pooledRequestBytesMax,
+  pooledStreamPath,
   Status,
   serializedBytes,
 } from '@signaldb/grpc';
@@ -22,34 +22,34 @@ import { type CallEvents, Http2Call, type Http2CallSettings, type RunningCall } 
 import type { Http2Link } from './http2-link.ts';
 
 /** Lets calls reuse open streams, if the server has the option `lanes` of `createGrpcServer`. */
-export interface LaneSettings {
+export interface StreamPoolSettings {
   readonly calls: readonly ('doGet' | 'doAction')[];
-  /** The headers with which a lane is opened. Each call has its own too. */
+  /** The headers with which a pooled stream is opened. Each call has its own too. */
   readonly headers?: () => Readonly<Record<string, string>>;
 }
 
-const idleLanesMax = 16;
+const idleStreamsMax = 16;
 /** Longer than the usual interval between a dashboard's refreshes. */
 const idleMsMax = 70_000;
-/** How long no lane is opened after the server has rejected one. */
+/** How long no pooled stream is opened after the server has rejected one. */
 const rejectedMs = 10_000;
 
-interface Lane {
+interface PooledStream {
   readonly stream: Http2Call;
   readonly idleTimer: NodeJS.Timeout;
-  call: LaneCall | undefined;
+  call: PooledCall | undefined;
 }
 
-/** The lanes to one server. They end with the link's connections, and idle ones don't keep the process running. */
-export class LanePool {
+/** The open streams to one server. They end with the link's connections, and idle ones don't keep the process running. */
+export class StreamPool {
   readonly #link: Http2Link;
-  readonly #settings: LaneSettings & Http2CallSettings;
+  readonly #settings: StreamPoolSettings & Http2CallSettings;
   /** The last one is used first, so that spare ones expire. */
-  readonly #idle: Lane[] = [];
-  readonly #opening = new Set<Lane>();
+  readonly #idle: PooledStream[] = [];
+  readonly #opening = new Set<PooledStream>();
   #rejectedUntilMs = 0;
 
-  constructor(link: Http2Link, settings: LaneSettings & Http2CallSettings) {
+  constructor(link: Http2Link, settings: StreamPoolSettings & Http2CallSettings) {
     this.#link = link;
     this.#settings = settings;
   }
@@ -63,60 +63,65 @@ export class LanePool {
       return call;
     };
     const message = encodeCall(path, request, options);
-    if (options.onHeaders || serializedBytes(message) > laneRequestBytesMax) return ordinary();
-    const lane = this.#take();
-    if (!lane) return ordinary().on('end', (error) => error || this.#open());
-    lane.call = new LaneCall(lane.stream, options.timeoutMs ?? Infinity, ordinary);
-    lane.stream.setIdle(false);
-    lane.stream.write(message, () => {});
-    return lane.call;
+    if (options.onHeaders || serializedBytes(message) > pooledRequestBytesMax) return ordinary();
+    const pooled = this.#take();
+    if (!pooled) return ordinary().on('end', (error) => error || this.#open());
+    pooled.call = new PooledCall(pooled.stream, options.timeoutMs ?? Infinity, ordinary);
+    pooled.stream.setIdle(false);
+    pooled.stream.write(message, () => {});
+    return pooled.call;
   }
 
-  #take(): Lane | undefined {
+  #take(): PooledStream | undefined {
     for (;;) {
-      const lane = this.#idle.pop();
-      if (!lane || lane.stream.isReusable) return lane;
-      lane.stream.end();
+      const pooled = this.#idle.pop();
+      if (!pooled || pooled.stream.isReusable) return pooled;
+      pooled.stream.end();
     }
   }
 
   #open(): void {
-    const isFull = this.#idle.length + this.#opening.size >= idleLanesMax;
+    const isFull = this.#idle.length + this.#opening.size >= idleStreamsMax;
     if (isFull || !this.#link.isConnected || performance.now() < this.#rejectedUntilMs) return;
-    const stream = new Http2Call(this.#link, lanePath, { metadata: this.#settings.headers?.() ?? {} }, this.#settings);
-    const idleTimer = setTimeout(() => this.#removeIdle(lane) && stream.end(), idleMsMax).unref();
-    const lane: Lane = { stream, idleTimer, call: undefined };
-    this.#opening.add(lane);
+    const stream = new Http2Call(
+      this.#link,
+      pooledStreamPath,
+      { metadata: this.#settings.headers?.() ?? {} },
+      this.#settings,
+    );
+    const idleTimer = setTimeout(() => this.#removeIdle(pooled) && stream.end(), idleMsMax).unref();
+    const pooled: PooledStream = { stream, idleTimer, call: undefined };
+    this.#opening.add(pooled);
     stream.setIdle(true);
-    // The server accepts a lane by sending `endOfCall`.
+    // The server accepts a pooled stream by sending `endOfCall`.
     stream.on('data', (message) => {
-      if (isEndOfCall(message)) this.#release(lane);
-      else lane.call?.receive(message);
+      if (isEndOfCall(message)) this.#release(pooled);
+      else pooled.call?.receive(message);
     });
     stream.on('end', (error) => {
       clearTimeout(idleTimer);
-      this.#removeIdle(lane);
-      if (this.#opening.delete(lane)) this.#rejectedUntilMs = performance.now() + rejectedMs;
-      lane.call?.laneEnded(error);
-      lane.call = undefined;
+      this.#removeIdle(pooled);
+      if (this.#opening.delete(pooled)) this.#rejectedUntilMs = performance.now() + rejectedMs;
+      pooled.call?.streamEnded(error);
+      pooled.call = undefined;
     });
   }
 
-  #release(lane: Lane): void {
-    const { stream, call } = lane;
-    lane.call = undefined;
-    this.#opening.delete(lane);
+  #release(pooled: PooledStream): void {
+    const { stream, call } = pooled;
+    pooled.call = undefined;
+    this.#opening.delete(pooled);
     stream.setIdle(true);
     stream.resume();
-    if (stream.isReusable && this.#idle.length < idleLanesMax) {
-      this.#idle.push(lane);
-      lane.idleTimer.refresh();
+    if (stream.isReusable && this.#idle.length < idleStreamsMax) {
+      this.#idle.push(pooled);
+      pooled.idleTimer.refresh();
     } else stream.end();
     call?.finish(undefined);
   }
 
-  #removeIdle(lane: Lane): boolean {
-    const index = this.#idle.indexOf(lane);
+  #removeIdle(pooled: PooledStream): boolean {
+    const index = this.#idle.indexOf(pooled);
     if (index >= 0) this.#idle.splice(index, 1);
     return index >= 0;
   }
@@ -126,17 +131,17 @@ function encodeCall(path: string, request: Buffer, options: CallOptions): Encode
   const headers: Record<string, string> = {};
   requestMetadata(options).addTo(headers);
   const timeoutMs = Number.isFinite(options.timeoutMs) ? Math.max(0, Math.ceil(options.timeoutMs!)) : undefined;
-  return encodeLaneRequest({ path, metadata: Object.entries(headers).flat(), timeoutMs }, request);
+  return encodePooledRequest({ path, metadata: Object.entries(headers).flat(), timeoutMs }, request);
 }
 
-/** A call on a lane. Ending it early cancels the lane. */
-class LaneCall extends EventEmitter<CallEvents> implements RunningCall {
+/** A call on a pooled stream. Ending it early cancels the stream. */
+class PooledCall extends EventEmitter<CallEvents> implements RunningCall {
   readonly #timeoutMs: number;
   readonly #startMs = performance.now();
   readonly #timer: NodeJS.Timeout | undefined;
-  /** Undefined after the call's end, when the lane may have another call. */
+  /** Undefined after the call's end, when the pooled stream may have another call. */
   #stream: Http2Call | undefined;
-  /** Makes the same call without a lane. Undefined once a response has arrived. */
+  /** Makes the same call without a pooled stream. Undefined once a response has arrived. */
   #repeat: ((limits: CallOptions) => Http2Call) | undefined;
 
   constructor(stream: Http2Call, timeoutMs: number, repeat: (limits: CallOptions) => Http2Call) {
@@ -156,8 +161,8 @@ class LaneCall extends EventEmitter<CallEvents> implements RunningCall {
     this.emit('data', message);
   }
 
-  /** Without an error, the server has closed the lane before it read this call. */
-  laneEnded(error: GrpcError | undefined): void {
+  /** Without an error, the server has closed the pooled stream before it read this call. */
+  streamEnded(error: GrpcError | undefined): void {
     if (!this.#stream) return;
     if (error || !this.#repeat) {
       this.finish(error ?? new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the stream ended within a call'));

@@ -8,7 +8,7 @@ type LogGaps = Pick<Log, 'skipped' | 'recovery' | 'trimmedLsn'>;
 
 type Mend = (signal: AbortSignal) => Promise<void>;
 
-export interface AdmissionOptions {
+export interface WalRegistrationOptions {
   readonly log: Pick<Log, 'id' | 'nextLsn' | 'durableLsn' | 'skipTo'> & LogGaps;
   readonly controlPlane: Pick<ControlPlane, 'openLog' | 'currentState'>;
   readonly membership: Pick<Membership, 'registered' | 'serviceId' | 'state'>;
@@ -16,14 +16,14 @@ export interface AdmissionOptions {
 }
 
 /** An acceptor may accept writes once the control plane knows its WAL, because from then on queries ask for it. */
-export interface Admission {
+export interface WalRegistration {
   /**
    * Begins to ask the control plane, until it answers.
    * @param mend called before the WAL is used, to get what it lacks from copies. Called again if it fails
    */
   request(mend?: Mend): void;
   /** Resolves when the control plane knows the WAL. Rejects if the acceptor closes first. */
-  readonly admitted: Promise<void>;
+  readonly registered: Promise<void>;
   /** LSNs that may have been used before, but whose records this WAL doesn't have. */
   readonly lostLsns: readonly LsnRange[];
   /** Reads the current epoch of the WAL's record. */
@@ -40,10 +40,15 @@ const checkMs = 60_000;
  * have used. Otherwise a folder that was restored from an older backup would use some of them again, and the writer
  * would skip the rows as already committed.
  */
-export function createAdmission({ log, controlPlane, membership, logger }: AdmissionOptions): Admission {
+export function createWalRegistration({
+  log,
+  controlPlane,
+  membership,
+  logger,
+}: WalRegistrationOptions): WalRegistration {
   const stop = new AbortController();
   let lastLsn = 0;
-  let lostLsns: Admission['lostLsns'] = [];
+  let lostLsns: WalRegistration['lostLsns'] = [];
 
   async function open() {
     const opened = await controlPlane.openLog({
@@ -57,7 +62,7 @@ export function createAdmission({ log, controlPlane, membership, logger }: Admis
     return opened;
   }
 
-  async function admit(mend: Mend | undefined): Promise<void> {
+  async function register(mend: Mend | undefined): Promise<void> {
     const backoff = createBackoff({ firstMs: 5, maxMs: 500 });
     let isTold = false;
     let isWhole = mend === undefined;
@@ -84,8 +89,8 @@ export function createAdmission({ log, controlPlane, membership, logger }: Admis
     }
   }
 
-  const { promise: admitted, resolve } = Promise.withResolvers<void>();
-  admitted.catch(() => {});
+  const { promise: registered, resolve } = Promise.withResolvers<void>();
+  registered.catch(() => {});
   const timer = setInterval(() => {
     if (lastLsn > 0 && lastLsn - log.nextLsn < lsnsLeftMin)
       open().catch((err) => logger.warn({ err }, 'could not reserve more log sequence numbers'));
@@ -93,8 +98,8 @@ export function createAdmission({ log, controlPlane, membership, logger }: Admis
   timer.unref();
 
   return {
-    request: (mend) => resolve(admit(mend)),
-    admitted,
+    request: (mend) => resolve(register(mend)),
+    registered,
     get lostLsns() {
       return lostLsns;
     },

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { inLanes } from './lanes.ts';
+import { inWorkers } from './workers.ts';
 
 afterEach(() => void jest.useRealTimers());
 
@@ -9,10 +9,14 @@ it.each([
 ])('lets tables pass a slow one if there is room: %s', async (hasRoom, expected) => {
   jest.useFakeTimers();
   const done: string[] = [];
-  const all = inLanes(['slow', 'b', 'c'].values(), { lanes: [1, 2], hasRoom: () => hasRoom }, async (table, lane) => {
-    if (table === 'slow') await new Promise((resolve) => setTimeout(resolve, 60_000));
-    done.push(`${table} in ${lane}`);
-  });
+  const all = inWorkers(
+    ['slow', 'b', 'c'].values(),
+    { workers: [1, 2], hasRoom: () => hasRoom },
+    async (table, worker) => {
+      if (table === 'slow') await new Promise((resolve) => setTimeout(resolve, 60_000));
+      done.push(`${table} in ${worker}`);
+    },
+  );
   await jest.advanceTimersByTimeAsync(60_000);
   await all;
   expect(done).toEqual(expected);

@@ -13,7 +13,7 @@ it.each([
     stream.send(spansOf([1], { spans }));
     stream.through(1);
     await stream.acknowledged(1);
-    expect(stream.crowding).toEqual(reports);
+    expect(stream.backPressure).toEqual(reports);
   } finally {
     await harness.close();
   }

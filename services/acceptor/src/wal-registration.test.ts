@@ -5,10 +5,10 @@ import { expect, it } from '@jest/globals';
 import { emptyClusterState } from '@signaldb/protocol';
 import { createLogger } from '@signaldb/runtime';
 import { openLog } from '@signaldb/wal';
-import { createAdmission } from './admission.ts';
+import { createWalRegistration } from './wal-registration.ts';
 
 it('an acceptor says how far its log is without what may have been in an unfinished write', async () => {
-  const dir = await mkdtemp(join(tmpdir(), 'admission-'));
+  const dir = await mkdtemp(join(tmpdir(), 'registration-'));
   const before = await openLog({ dir, fsync: false });
   for (let i = 0; i < 3; i++) await before.append({ kind: 1, tenant: 't', payload: Buffer.from('record') }).durable;
   await before.close();
@@ -18,7 +18,7 @@ it('an acceptor says how far its log is without what may have been in an unfinis
   const log = await openLog({ dir, fsync: false });
   expect(log.nextLsn).toBeGreaterThan(4);
   const told: number[] = [];
-  const admission = createAdmission({
+  const registration = createWalRegistration({
     log,
     controlPlane: {
       async openLog({ nextLsn }) {
@@ -30,17 +30,17 @@ it('an acceptor says how far its log is without what may have been in an unfinis
     membership: { registered: true, serviceId: 'acceptor', state: emptyClusterState },
     logger: createLogger({ level: 'silent' }),
   });
-  admission.request();
-  await admission.admitted;
+  registration.request();
+  await registration.registered;
   expect([told, log.nextLsn]).toEqual([[4], 1000]);
-  admission.close();
+  registration.close();
   await log.close();
   await rm(dir, { recursive: true });
 });
 
 it('an acceptor doesn’t open a log at the control plane before it was compared with its copies', async () => {
   const done: string[] = [];
-  const admission = createAdmission({
+  const registration = createWalRegistration({
     log: {
       ...{ id: 'l', nextLsn: 5, durableLsn: 4, trimmedLsn: 0, skipped: [] },
       recovery: { segments: 1, records: 4, tornBytes: 0, broken: [], missing: [] },
@@ -56,11 +56,11 @@ it('an acceptor doesn’t open a log at the control plane before it was compared
     membership: { registered: true, serviceId: 'acceptor', state: { ...emptyClusterState, revision: 1 } },
     logger: createLogger({ level: 'silent' }),
   });
-  admission.request(async () => {
+  registration.request(async () => {
     done.push('compared');
     if (done.length < 3) throw new Error('the disk is full');
   });
-  await admission.admitted;
+  await registration.registered;
   expect(done).toEqual(['compared', 'compared', 'compared', 'opened']);
-  admission.close();
+  registration.close();
 });

@@ -11,7 +11,7 @@ import { openRelay, type Relay } from './relay.ts';
 import { createReplicatedMachine } from './replicated-machine.ts';
 import type { ReplicatedState } from './replicated-state.ts';
 
-export interface ServeInTurnOptions extends Omit<ServeOptions, 'machine'> {
+export interface ServeAsLeaderOptions extends Omit<ServeOptions, 'machine'> {
   readonly access: Access;
   readonly fail: (error: unknown) => void;
   /** This node's id among the members of the cluster. */
@@ -21,7 +21,7 @@ export interface ServeInTurnOptions extends Omit<ServeOptions, 'machine'> {
   readonly state: ReplicatedState;
 }
 
-export interface Turn {
+export interface LeaderServices {
   /** Call this when the role or the leader may have changed. */
   check(): void;
   /** Whether this node does what its role requires. */
@@ -38,7 +38,7 @@ const transfersMax = 3;
  * Serves the control plane while this node is the leader. At all other times, connections are forwarded to the node
  * that serves it.
  */
-export async function serveInTurn(options: ServeInTurnOptions): Promise<Turn> {
+export async function serveAsLeader(options: ServeAsLeaderOptions): Promise<LeaderServices> {
   const { config, logger, fail, id, nodes, server, state } = options;
   const leads = () => !isClosing && server.status.role === 'leader';
   let isClosing = false;

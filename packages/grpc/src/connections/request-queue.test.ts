@@ -2,34 +2,34 @@ import http2 from 'node:http2';
 import net from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { bytesService, startServer, type TestServer } from '../testing/test-server.ts';
-import { requestTurns } from './request-turns.ts';
+import { requestQueue } from './request-queue.ts';
 
-const nextTurn = () => new Promise((resolve) => setImmediate(resolve));
+const nextIteration = () => new Promise((resolve) => setImmediate(resolve));
 
-it('starts the first request of each connection at once, and one of the others in each turn of the event loop', async () => {
+it('starts the first request of each connection at once, and one of the others in each iteration of the event loop', async () => {
   const started: string[] = [];
-  const take = (connection: object, name: string) => requestTurns.take(connection, () => started.push(name));
+  const take = (connection: object, name: string) => requestQueue.take(connection, () => started.push(name));
   const [many, few, late] = [{}, {}, {}];
   expect(['m1', 'm2', 'm3', 'm4'].map((name) => take(many, name))).toEqual([0, 1, 2, 3]);
   expect(['f1', 'f2'].map((name) => take(few, name))).toEqual([0, 1]);
   expect(started).toEqual(['m1', 'f1']);
-  await nextTurn();
+  await nextIteration();
   expect(started.splice(0)).toEqual(['m1', 'f1', 'm2']);
   take(late, 'l1');
-  for (let turn = 0; turn < 4; turn++) await nextTurn();
+  for (let iteration = 0; iteration < 4; iteration++) await nextIteration();
   expect(started).toEqual(['l1', 'f2', 'm3', 'm4']);
 });
 
-it('gives no turn to requests that were cancelled', async () => {
+it('skips requests that were cancelled', async () => {
   const started: string[] = [];
   const request = (name: string) => () => void started.push(name);
   const cancelled = () => () => false;
   const [first, lost, last] = [{}, {}, {}];
-  for (const start of [request('a1'), cancelled(), cancelled(), request('a2')]) requestTurns.take(first, start);
-  for (const start of [request('b1'), request('b2'), request('b3')]) requestTurns.take(lost, start);
-  for (const start of [request('c1'), request('c2')]) requestTurns.take(last, start);
-  requestTurns.cancelAll(lost);
-  for (let turn = 0; turn < 2; turn++) await nextTurn();
+  for (const start of [request('a1'), cancelled(), cancelled(), request('a2')]) requestQueue.take(first, start);
+  for (const start of [request('b1'), request('b2'), request('b3')]) requestQueue.take(lost, start);
+  for (const start of [request('c1'), request('c2')]) requestQueue.take(last, start);
+  requestQueue.cancelAll(lost);
+  for (let iteration = 0; iteration < 2; iteration++) await nextIteration();
   expect(started).toEqual(['a1', 'b1', 'c1', 'c2', 'a2']);
 });
 
@@ -37,11 +37,11 @@ it('lets at most 10,000 requests wait', async () => {
   let started = 0;
   const connections = Array.from({ length: 100 }, () => ({}));
   for (let i = 0; i < 150; i++) {
-    for (const connection of connections) requestTurns.take(connection, () => void started++);
+    for (const connection of connections) requestQueue.take(connection, () => void started++);
   }
   expect(started).toBe(5000);
-  for (const connection of connections) requestTurns.cancelAll(connection);
-  await nextTurn();
+  for (const connection of connections) requestQueue.cancelAll(connection);
+  await nextIteration();
   expect(started).toBe(5000);
 });
 
@@ -69,26 +69,26 @@ it('starts the waiting requests of a client when one of them is accepted', async
   await begun.promise;
   expect(started).toBeLessThan(10);
   accepted.resolve();
-  for (let turn = 0; turn < 10; turn++) await nextTurn();
+  for (let iteration = 0; iteration < 10; iteration++) await nextIteration();
   session.destroy();
   expect(started).toBe(100);
 });
 
 describe('requests of a client that has disconnected', () => {
-  /** In how many turns of the event loop the second request of a new connection starts. */
-  async function turnsOfSecond(): Promise<number> {
+  /** In how many iterations of the event loop the second request of a new connection starts. */
+  async function iterationsOfSecond(): Promise<number> {
     const connection = {};
     let isStarted = false;
-    requestTurns.take(connection, () => {});
-    requestTurns.take(connection, () => {
+    requestQueue.take(connection, () => {});
+    requestQueue.take(connection, () => {
       isStarted = true;
     });
-    let turns = 0;
-    for (; !isStarted; turns++) await nextTurn();
-    return turns;
+    let iterations = 0;
+    for (; !isStarted; iterations++) await nextIteration();
+    return iterations;
   }
 
-  it('take no turns over HTTP/1.1', async () => {
+  it('leave the queue over HTTP/1.1', async () => {
     const closed = Promise.withResolvers<void>();
     test = await startServer(
       {},
@@ -103,10 +103,10 @@ describe('requests of a client that has disconnected', () => {
     const client = net.connect(test.port, '127.0.0.1').on('error', () => {});
     client.write('GET / HTTP/1.1\r\nhost: x\r\n\r\n'.repeat(100));
     await closed.promise;
-    expect(await turnsOfSecond()).toBe(1);
+    expect(await iterationsOfSecond()).toBe(1);
   });
 
-  it('take no turns over HTTP/2', async () => {
+  it('leave the queue over HTTP/2', async () => {
     const [begun, cancelled] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
     const undecided = new Promise<void>(() => {});
     test = await startServer(
@@ -127,7 +127,7 @@ describe('requests of a client that has disconnected', () => {
     await begun.promise;
     session.destroy();
     await cancelled.promise;
-    for (let turn = 0; turn < 3; turn++) await nextTurn(); // until the other streams are closed, too
-    expect(await turnsOfSecond()).toBe(1);
+    for (let iteration = 0; iteration < 3; iteration++) await nextIteration(); // until the other streams are closed, too
+    expect(await iterationsOfSecond()).toBe(1);
   });
 });

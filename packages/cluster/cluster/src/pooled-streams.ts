@@ -1,16 +1,16 @@
 // The calls of queries reuse open streams: see packages/cluster/cluster/docs/query-calls.md.
-import type { LaneSettings } from '@signaldb/flight';
-import { GrpcError, type LaneOptions, Status } from '@signaldb/grpc';
+import type { StreamPoolSettings } from '@signaldb/flight';
+import { GrpcError, type PooledStreamOptions, Status } from '@signaldb/grpc';
 import { FlightServiceService } from '@signaldb/proto/arrow/flight/protocol/flight';
 import type { ClusterKey } from './cluster-key.ts';
 
 /** The option `lanes` of a service's server. Only services of the cluster may open one. */
-export function serverLanes(clusterKey: ClusterKey): LaneOptions {
+export function serverStreamPool(clusterKey: ClusterKey): PooledStreamOptions {
   return {
     paths: [FlightServiceService.doGet.path, FlightServiceService.doAction.path],
     admit({ metadata }) {
       if (!clusterKey.proves((metadata.get('authorization') ?? '').replace(/^Bearer /, '')))
-        throw new GrpcError(Status.UNAUTHENTICATED, 'only services of the cluster may open a lane');
+        throw new GrpcError(Status.UNAUTHENTICATED, 'only services of the cluster may open a pooled stream');
     },
   };
 }
@@ -22,12 +22,12 @@ export function clusterHeaders(clusterKey: ClusterKey | undefined): Record<strin
 }
 
 /** A router's actions are left out, because they include its clients' writes. */
-const callsOfRole: Readonly<Record<string, LaneSettings['calls']>> = {
+const callsOfRole: Readonly<Record<string, StreamPoolSettings['calls']>> = {
   router: ['doGet'],
   querier: ['doGet', 'doAction'],
 };
 
 /** The option `lanes` of a service's Flight clients. */
-export function clientLanes(role: string, clusterKey: ClusterKey | undefined): LaneSettings {
+export function clientStreamPool(role: string, clusterKey: ClusterKey | undefined): StreamPoolSettings {
   return { calls: callsOfRole[role] ?? [], headers: () => clusterHeaders(clusterKey) };
 }

@@ -1,23 +1,23 @@
 /**
  * How many requests of all connections may wait. Each takes some kilobytes. If there are more, the first ones start
- * without waiting for the next turn.
+ * without waiting for the next iteration.
  */
 const waitingMax = 10_000;
 
-/** Starts a request. Returns false if its client has cancelled it meanwhile: then it takes no turn. */
+/** Starts a request. Returns false if its client has cancelled it meanwhile: then the next one starts. */
 export type StartRequest = () => unknown;
 
 /**
  * Starts requests in an order that is fair to all connections. A client that sends hundreds of requests at once then
  * delays its own requests, not those of others:
  *
- * - The first request of a connection in a turn of the event loop starts at once.
- * - Further ones wait. In each turn, one of them starts, and the connections take turns.
+ * - The first request of a connection in an iteration of the event loop starts at once.
+ * - Further ones wait. In each iteration, one of them starts, round-robin by connection.
  */
-class RequestTurns {
-  /** In the order in which the connections have their turn. */
+class RequestQueue {
+  /** In the order in which the connections are served. */
   readonly #waiting = new Map<object, Set<StartRequest>>();
-  /** The connections that have started a request in this turn of the event loop. */
+  /** The connections that have started a request in this iteration of the event loop. */
   readonly #served = new Set<object>();
   #next: NodeJS.Immediate | undefined;
   /** How many requests wait. */
@@ -30,7 +30,7 @@ class RequestTurns {
    * @returns how many requests of the connection wait
    */
   take(connection: object, start: StartRequest): number {
-    this.#next ??= setImmediate(() => this.#beginTurn());
+    this.#next ??= setImmediate(() => this.#beginIteration());
     const waiting = this.#waiting.get(connection) ?? new Set<StartRequest>();
     if (waiting.size === 0 && !this.#served.has(connection)) {
       this.#served.add(connection);
@@ -60,11 +60,11 @@ class RequestTurns {
     this.#waiting.delete(connection);
   }
 
-  #beginTurn(): void {
+  #beginIteration(): void {
     this.#next = undefined;
     this.#served.clear();
     if (this.#count === 0) return;
-    this.#next = setImmediate(() => this.#beginTurn());
+    this.#next = setImmediate(() => this.#beginIteration());
     while (this.#count > 0 && !this.#startNext());
   }
 
@@ -75,7 +75,7 @@ class RequestTurns {
     const [start] = waiting;
     waiting.delete(start!);
     this.#count--;
-    // Now it is the turn of the other connections.
+    // The other connections come first now.
     this.#waiting.delete(connection);
     if (waiting.size > 0) this.#waiting.set(connection, waiting);
     return start!() !== false;
@@ -83,11 +83,11 @@ class RequestTurns {
 }
 
 /** All servers of a process share its event loop. */
-export const requestTurns = new RequestTurns();
+export const requestQueue = new RequestQueue();
 
-const readTurns = new RequestTurns();
+const readQueue = new RequestQueue();
 /**
  * Starts to read from an unknown client that has probably sent many requests. Node parses up to 64 KiB in one piece,
- * which takes some milliseconds. So only one such client is read in each turn of the event loop.
+ * which takes some milliseconds. So only one such client is read in each iteration of the event loop.
  */
-export const takeReadTurn = (start: () => void): void => void readTurns.take(readTurns, start);
+export const queueRead = (start: () => void): void => void readQueue.take(readQueue, start);
