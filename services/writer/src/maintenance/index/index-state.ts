@@ -35,6 +35,8 @@ export class IndexState {
   readMs = Number.NEGATIVE_INFINITY;
   /** The ids of the data files that can't be indexed. */
   readonly unreadable = new Set<string>();
+  /** The late files of each period of a day, by the names of the day's segments and manifests. */
+  lateFiles = new Map<string, readonly (readonly SpanFile[])[]>();
   /** Whether other writers build roll-ups of the table too. */
   isShared = false;
 }

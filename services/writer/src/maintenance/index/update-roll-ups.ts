@@ -8,6 +8,7 @@ import { type BuiltRollUp, rollUpKinds } from '../../side-files/roll-up-kinds.ts
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitRoot, IndexState, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-state.ts';
+import { lateFilesOf } from './late-files.ts';
 import {
   type DayPlan,
   HourHistory,
@@ -66,15 +67,21 @@ function hasRollUps(table: MaintainedTable): boolean {
 const kindsOf = ({ name, state }: MaintainedTable): BuiltRollUp[] =>
   state.metadata.properties[property] === 'false' ? [] : rollUpKinds.filter(({ tables }) => tables.includes(name));
 
+/** The segments that were built with the table's present columns. */
+function currentSegments({ state }: MaintainedTable, { rollUps }: IndexState): RollUpSegment[] {
+  const revision = columnRevisionOf(state.metadata);
+  return rollUps.filter((segment) => segment.revision === revision);
+}
+
 /** The days of all kinds, newest first. */
 async function planTable(visit: RollUpVisit): Promise<Day[]> {
   const { context, table, notes, histories, isManual, isOwn = () => true } = visit;
   await openIndex(context, table, notes, isManual);
-  const [files, revision] = [[...notes.manifests.values()].flat(), columnRevisionOf(table.state.metadata)];
+  const [files, segments] = [[...notes.manifests.values()].flat(), currentSegments(table, notes)];
   const days = kindsOf(table).flatMap((kind) => {
     const history = histories.get(kind.name) ?? new HourHistory();
     histories.set(kind.name, history);
-    const stored = notes.rollUps.filter((segment) => segment.kind === kind.name && segment.revision === revision);
+    const stored = segments.filter((segment) => segment.kind === kind.name);
     const own = planDays(kind, files, stored);
     history.keepOnly(own);
     const sinceMs = kind.wantedAs ? wantedSinceMs(table.state.metadata.properties, kind.wantedAs) : 0;
@@ -87,21 +94,16 @@ async function planTable(visit: RollUpVisit): Promise<Day[]> {
   return days.sort((a, b) => b.day - a.day);
 }
 
-/**
- * Finds the files that are read beside roll-ups, by their paths. Those with the same value are beside the same ones, so
- * combining them keeps every roll-up in use.
- */
+/** Finds the files that are read beside roll-ups. See `lateFilesOf`. */
 export async function findLateFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
   notes: IndexState,
 ): Promise<Map<string, string>> {
-  const found = new Map<string, string>();
-  if (rootNameOf(table.state.metadata.properties) === undefined || !kindsOf(table).some(allowsLateRows)) return found;
-  const days = await planTable({ context, table, notes, histories: new Map(), isManual: false });
-  for (const [i, files] of days.flatMap(({ late }) => late).entries())
-    for (const { uri } of files) found.set(uri, `${found.get(uri) ?? ''} ${i}`);
-  return found;
+  const kinds = kindsOf(table).filter(allowsLateRows);
+  if (rootNameOf(table.state.metadata.properties) === undefined || kinds.length === 0) return new Map();
+  await openIndex(context, table, notes, false);
+  return lateFilesOf(notes, kinds, currentSegments(table, notes));
 }
 
 /** Returns the number of past hours that lack a roll-up. */
