@@ -78,6 +78,9 @@ export interface TableFile {
   readonly keepsPlace?: boolean;
 }
 
+/** Whether it is a file of the table's snapshot, and not in a writer. */
+export const isCommitted = ({ source }: TableFile): boolean => source.kind === 'object';
+
 /** The file with all its rows, for code that applies the policy itself. */
 export const unrestricted = (file: TableFile): TableFile => (file.policy ? { ...file, policy: undefined } : file);
 

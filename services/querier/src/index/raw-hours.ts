@@ -9,10 +9,10 @@ import { Outcome } from '../query/outcome.ts';
 import type { ScanContext } from '../row-groups/scan-tables.ts';
 import { filesIn } from '../tables/lazy-files.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { findRollUps } from './roll-ups.ts';
+import { hourNs } from './hours.ts';
+import { ScanPlan } from './scan-plan.ts';
 
 const kinds = { traces: spanRollUpKind, logs: logCountsKind };
-const hourNs = 3_600_000_000_000n;
 /** Another engine's file may claim any times. */
 const fileHoursMax = 24;
 
@@ -24,18 +24,19 @@ export interface RawHours {
 }
 
 async function rawHoursOfTable(
-  { sideFiles }: Pick<ScanContext, 'sideFiles'>,
+  context: ScanContext,
   table: TableSnapshot,
   signal: DivideRequest['signal'],
   { min, max }: BoundedRange,
 ): Promise<RawHours & { readonly rawRows: number }> {
   const times = { min: ((min + hourNs - 1n) / hourNs) * hourNs, max: ((max + 1n) / hourNs) * hourNs - 1n };
   const kind = signal === 'metrics' ? metricRollUpsOf(table.name) : kinds[signal];
-  const { segments, rest } = await findRollUps(sideFiles, table, kind, { times });
+  const plan = new ScanPlan(context, table);
+  const segments = await plan.rollUps(kind, { times });
   const rolledUp = new Set(segments.flatMap(({ hours }) => hours));
   const raw = new Set<number>();
   let rawRows = 0;
-  for (const file of times.min < times.max ? await filesIn(rest, times) : []) {
+  for (const file of times.min < times.max ? await filesIn(plan.rest(segments), times) : []) {
     if (file.source.kind !== 'object') continue;
     const own = intersection(file.times, times) as BoundedRange;
     const [first, last] = [Number(own.min / hourNs), Number(own.max / hourNs)];

@@ -26,7 +26,7 @@ const files = [
 ];
 const counts = { segment: { kind: 'logs-2' }, content: (await buildDay(logCountsBuilder, files)).bytes };
 const ids = { segment: { kind: 'log-ids-1' }, content: (await buildDay(logIdsBuilder, files)).bytes };
-const times = hoursBetween(0.5, 1.5);
+const times = hoursBetween(0.5, 3);
 
 type Options = Omit<IndexedTable, 'built'> & { selectors?: string[]; hasTenantLabel?: boolean };
 
@@ -53,21 +53,20 @@ it.each<[string, string, Options]>([
   [`${all} |= "${otherId}"`, 'bank shop', { ...ids, content: undefined }],
   [`${all} |= "${otherId}"`, 'bank shop', { ...ids, hasTenantLabel: true }],
 ])('%s reads the files %j (case %#)', async (query, expected, options) => {
-  const index = indexOf(options);
-  expect(await idsIn(await index.narrow(index.table, planOfQuery(query), times))).toBe(expected);
+  expect(await idsIn(await indexOf(options).filesToOpen({ plan: planOfQuery(query), times }))).toBe(expected);
 });
 
-it.each<[string, Partial<RollUpReader>, string, boolean]>([
-  ['adds the roll-up', {}, '', true],
-  ['divides an hour', { isWanted: (hour) => hour === firstHour }, 'bank', true],
-  ['declines the roll-up', { open: async () => undefined }, 'bank shop', false],
-  ['fails to add it', { open: async () => async () => false }, 'bank shop', false],
-])('a query that %s gets the other files', async (_, reader, expected, isComplete) => {
-  const result = await indexOf(counts).addRollUps(
-    { isWanted: () => true, open: async () => async () => true, ...reader },
-    times,
-  );
-  expect([await idsIn(result.rest), result.isComplete]).toEqual([expected, isComplete]);
+it.each<[string, Partial<RollUpReader>, all: string, ofShop: string]>([
+  ['adds the roll-up', {}, '', ''],
+  // After using all roll-ups, it doesn't ask them for the streams of the remaining hours.
+  ['divides an hour', { isWanted: (hour) => hour === firstHour }, 'bank', 'bank'],
+  ['declines the roll-up', { open: async () => undefined }, 'bank shop', 'shop'],
+  ['fails to add it', { open: async () => async () => false }, 'bank shop', 'shop'],
+])('a query that %s gets the other files', async (_, reader, ...expected) => {
+  const rollUps = { isWanted: () => true, open: async () => async () => true, ...reader };
+  const idsOf = async (query: string) =>
+    idsIn(await indexOf(counts).filesToOpen({ plan: planOfQuery(query), times, rollUps }));
+  expect([await idsOf(all), await idsOf('{namespace="shop"}')]).toEqual(expected);
 });
 
 it('gives cached results a source for each hour of a roll-up, and for each other file', async () => {

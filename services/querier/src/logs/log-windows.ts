@@ -12,9 +12,9 @@ import {
 import { selectorOf } from '@signaldb/log-engine/selector';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { isRemoteBatch } from '../files/read-batches.ts';
-import type { TableFile } from '../files/table-file.ts';
+import { isCommitted, type TableFile } from '../files/table-file.ts';
 import { allGroups, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
-import { type LazyFiles, type TimeWindow, timeWindows } from '../tables/lazy-files.ts';
+import { type TimeWindow, timeWindows } from '../tables/lazy-files.ts';
 import { logOpener } from './log-groups.ts';
 import { isLongRange, LogIndex } from './log-index.ts';
 
@@ -50,13 +50,6 @@ function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantT
   };
 }
 
-/** The files that a query has to open after it has used the day index. */
-async function filesToOpen(index: LogIndex, { times, plan, rollUps }: WindowRequest): Promise<LazyFiles> {
-  if (!isLongRange(times)) return index.table;
-  const { rest = index.table, isComplete = false } = rollUps ? await index.addRollUps(rollUps, times) : {};
-  return isComplete ? rest : index.narrow(rest, plan, times);
-}
-
 async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest): AsyncGenerator<TimeWindow> {
   const { direction, plan, mayEndEarly } = request;
   const options = { direction, filesFirst: mayEndEarly ? filesOfFirstSearch : filesMax, filesMax, weightOf };
@@ -79,7 +72,7 @@ async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest
     options.filesFirst = 4 * filesOfFirstSearch;
   }
   yield* timeWindows(
-    await Promise.all(indexes.map((index) => filesToOpen(index, { ...request, times }))),
+    await Promise.all(indexes.map((index) => index.filesToOpen({ ...request, times }))),
     times,
     options,
   );
@@ -110,7 +103,7 @@ export function logWindows(
       const next = await walk.next();
       if (next.done) return undefined;
       const opened = tenants.map(async ({ tenant, open }, i) => {
-        const committed = next.value.files[i]!.filter(({ source }) => source.kind === 'object');
+        const committed = next.value.files[i]!.filter(isCommitted);
         const groups = await Promise.all([
           uncommitted[i]!(next.value.times, plan),
           open(logOpener(context, tenant, { needed: plan.textNeeds }), committed).then(allGroups),

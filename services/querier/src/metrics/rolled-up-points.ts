@@ -1,15 +1,15 @@
 // The metrics of a long range. Only the files that no segment covers are listed at once.
 import { appliesToSegments, type MetricStore, type StoredSegment, type Times } from '@signaldb/metric-engine';
 import { metricRollUpsOf } from '@signaldb/metric-engine/roll-up-kind';
-import { countUpTo } from '@signaldb/query-kit';
 import type { Source } from '@signaldb/query-kit/partial-results';
 import { earliest, latest, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { hourMs } from '@signaldb/side-files/day-index';
-import { fileId, type TableFile } from '../files/table-file.ts';
-import { findRollUps, type MatchingSegment } from '../index/roll-ups.ts';
+import { isCommitted, type TableFile } from '../files/table-file.ts';
+import { timesOfHours } from '../index/hours.ts';
+import { ScanPlan } from '../index/scan-plan.ts';
+import type { MatchingSegment } from '../index/segments.ts';
 import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
 import { filesIn } from '../tables/lazy-files.ts';
-import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { pointGroups, rangeOf } from './point-files.ts';
 
 /** A tenant's rows outside the heads. */
@@ -24,14 +24,9 @@ export interface StoredPoints {
  * have its metric, so that it can use the cells of other tables. Recent hours have no cells anyway.
  */
 const checkedFilesMax = 256;
-const recentMs = 2 * hourMs;
+const [recentMs, dayMs] = [2 * hourMs, 24 * hourMs];
 /** After this many damaged segments, a query does without all of them. */
 const damagedSegmentsMax = 8;
-
-const timesOfHours = (first: number, last: number): Times => ({
-  startMs: first * hourMs,
-  endMs: (last + 1) * hourMs - 1,
-});
 
 const timesOf = ({ min = earliest, max = latest }: TimeRange): Times => ({
   startMs: Number(min / nsPerMs),
@@ -43,11 +38,11 @@ export function sourcesOf({ key, hours }: StoredSegment): Source[] {
   const lasts = hours.filter((hour, i) => hours[i + 1] !== hour + 1);
   return hours
     .filter((hour, i) => hours[i - 1] !== hour - 1)
-    .map((first, i) => ({ key: `${key} ${first} ${lasts[i]}`, times: rangeOf(timesOfHours(first, lasts[i]!)) }));
+    .map((first, i) => ({ key: `${key} ${first} ${lasts[i]}`, times: timesOfHours(first, lasts[i]) }));
 }
 
 function storedSegment(table: string, segment: MatchingSegment): StoredSegment {
-  const { uri: key, bytes: size, baseHour, hours, allHours } = segment;
+  const { key, bytes: size, baseHour, hours, allHours } = segment;
   // The engine reports missing bytes as damage.
   const read = async (start: number, end: number) =>
     (await segment.read((range) => range(start, end))) ?? new Uint8Array(0);
@@ -60,19 +55,6 @@ function storedSegment(table: string, segment: MatchingSegment): StoredSegment {
     file: { size, read },
     onDamaged: (error) => segment.read(() => Promise.reject(error)),
   };
-}
-
-/** The files of some rolled-up hours, which are in ascending order. */
-async function filesOfHours(
-  { manifests }: TableSnapshot,
-  hours: readonly number[],
-  times: Times,
-): Promise<TableFile[]> {
-  const isWanted = (one: { readonly times: TimeRange }): boolean => {
-    const { startMs, endMs } = timesOf(one.times);
-    return countUpTo(hours, endMs / hourMs) > countUpTo(hours, startMs / hourMs - 1);
-  };
-  return (await filesIn({ files: [], manifests: manifests.filter(isWanted) }, rangeOf(times))).filter(isWanted);
 }
 
 interface RolledUpRequest {
@@ -88,7 +70,7 @@ const withNeighbours = ({ startMs, endMs }: Times): Times => ({ startMs: startMs
 /** The times to list for a query: whole days, because hours that share a file count only together. */
 export function listedTimesOf(times: Times): Times {
   const { startMs, endMs } = withNeighbours(times);
-  return timesOfHours(24 * Math.floor(startMs / hourMs / 24), 24 * Math.floor(endMs / hourMs / 24) + 23);
+  return { startMs: dayMs * Math.floor(startMs / dayMs), endMs: dayMs * (Math.floor(endMs / dayMs) + 1) - 1 };
 }
 
 /** Divides lazily listed tables into segments and other files. */
@@ -97,30 +79,20 @@ export async function rolledUpPoints(
   lazy: TenantTables,
   { times, signal, damaged }: RolledUpRequest,
 ): Promise<StoredPoints> {
-  async function accepts({ uri, bytes, read }: MatchingSegment): Promise<boolean> {
-    if (!appliesToSegments(lazy.policy) || damaged.has(uri) || damaged.size >= damagedSegmentsMax) return false;
+  async function accepts({ key, bytes, read }: MatchingSegment): Promise<boolean> {
+    if (!appliesToSegments(lazy.policy) || damaged.has(key) || damaged.size >= damagedSegmentsMax) return false;
     // Segments are often missing together, and each one that is found later restarts the query.
     return damaged.size === 0 || (await read((range) => range(bytes - 1, bytes)))?.length === 1;
   }
   const tables = await Promise.all(
     Array.from(lazy.tables.values(), async (table) => {
-      const { segments, rest } = await findRollUps(context.sideFiles, table, metricRollUpsOf(table.name), {
-        times: rangeOf(listedTimesOf(times)),
-        accepts,
-      });
-      const files = await filesIn(rest, rangeOf(withNeighbours(times)));
+      const plan = new ScanPlan(context, table);
+      const used = await plan.rollUps(metricRollUpsOf(table.name), { times: rangeOf(listedTimesOf(times)), accepts });
+      const files = await filesIn(plan.rest(used), rangeOf(withNeighbours(times)));
       const old = files.filter(
-        (file) =>
-          file.source.kind === 'object' && !file.generation && timesOf(file.times).startMs < Date.now() - recentMs,
+        (file) => isCommitted(file) && !file.generation && timesOf(file.times).startMs < Date.now() - recentMs,
       );
-      return {
-        table,
-        files,
-        ids: new Set(files.map(({ source }) => fileId(source))),
-        segments: segments.map((segment) => storedSegment(table.name, segment)),
-        hours: segments.flatMap(({ hours }) => hours).sort((a, b) => a - b),
-        checked: old.length <= checkedFilesMax ? old : [],
-      };
+      return { table, plan, used, files, checked: old.length <= checkedFilesMax ? old : [] };
     }),
   );
   const withFiles = (files: readonly (readonly TableFile[])[]): TenantTables => ({
@@ -128,23 +100,15 @@ export async function rolledUpPoints(
     tables: new Map(tables.map(({ table }, i) => [table.name, { ...table, files: files[i]!, manifests: [] }])),
   });
   const listed = withFiles(tables.map(({ files }) => files));
-  const segments = tables.flatMap((table) => table.segments);
+  const segments = tables.flatMap(({ table, used }) => used.map((segment) => storedSegment(table.name, segment)));
   if (segments.length === 0) return { listed, store: pointGroups(context, listed, signal) };
 
   // The heads are asked only for these generations, each of which stands for all its files.
   const generations = new Set(tables.flatMap(({ files }) => files.flatMap(({ generation }) => generation?.name ?? [])));
   async function withHours(isWanted: (table: string, hour: number) => boolean, within: Times) {
-    const all = tables.map(async ({ table, files, ids, hours }) =>
-      (
-        await filesOfHours(
-          table,
-          hours.filter((hour) => isWanted(table.name, hour)),
-          within,
-        )
-      )
-        .filter(
-          ({ source, generation }) => !ids.has(fileId(source)) && !(generation && generations.has(generation.name)),
-        )
+    const all = tables.map(async ({ table, plan, used, files }) =>
+      (await plan.filesOf(used, rangeOf(within), (hour) => isWanted(table.name, hour)))
+        .filter(({ generation }) => !(generation && generations.has(generation.name)))
         .map(({ generation: _, ...file }): TableFile => file)
         .concat(files),
     );
@@ -157,7 +121,8 @@ export async function rolledUpPoints(
     checkedGroups: pointGroups(context, withFiles(tables.map(({ checked }) => checked)), signal).groups,
     rawTimes: tables
       .flatMap(({ files, checked }) => files.filter((file) => !checked.includes(file)))
-      .flatMap((file) => file.hours?.map((hour) => timesOfHours(hour, hour)) ?? timesOf(file.times)),
+      .flatMap((file) => file.hours?.map((hour) => timesOfHours(hour)) ?? file.times)
+      .map(timesOf),
   };
   return {
     listed,

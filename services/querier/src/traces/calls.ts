@@ -18,7 +18,9 @@ import {
   startsOfSteps,
 } from '@signaldb/trace-engine';
 import { timeSteps } from '@signaldb/traceql';
-import { findRollUps, type MatchingSegment } from '../index/roll-ups.ts';
+import { hourNs } from '../index/hours.ts';
+import { ScanPlan } from '../index/scan-plan.ts';
+import type { MatchingSegment } from '../index/segments.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { scanTables } from '../row-groups/scan-tables.ts';
 import { filesIn } from '../tables/lazy-files.ts';
@@ -26,8 +28,6 @@ import type { QueryContext } from './context.ts';
 import { LateTraceReader } from './late-traces.ts';
 import { isTiny } from './list-spans.ts';
 import { useSpansOf } from './use-spans.ts';
-
-const hourNs = 3_600_000_000_000n;
 
 /** Undefined if the query has to be evaluated without this roll-up. */
 export async function queryCalls(
@@ -73,9 +73,10 @@ async function findSegments(
       if (!nodes.every((node) => fitsCalls(node, policy)) || (isTiny(table) && !query.isWithoutScan)) return undefined;
       // Hours are counted one by one, also where a merged file links them with others of their day.
       const times = widen(startsOfSteps(steps), 24n * hourNs);
-      const { segments, rest } = await findRollUps(context.sideFiles, table, callsKind, { times });
+      const plan = new ScanPlan(context, table);
+      const segments = await plan.rollUps(callsKind, { times });
       const around = widen(startsOfSteps(steps), hourNs);
-      const otherFiles = segments.length === 0 || query.isWithoutScan ? [] : await filesIn(rest, around);
+      const otherFiles = segments.length === 0 || query.isWithoutScan ? [] : await filesIn(plan.rest(segments), around);
       return {
         policy,
         otherExtents: otherFiles.map(extentOfFile),
@@ -114,7 +115,7 @@ async function corrected(
 
 /** A segment is small, so one request fetches all of it. */
 function callSegmentOf({ rowGroups: { cache } }: QueryContext, segment: MatchingSegment): CallSegment {
-  const { baseHour, hours, uri: key, bytes: size } = segment;
+  const { baseHour, hours, key, bytes: size } = segment;
   const open: CallSegment['open'] = () =>
     segment.get(
       'calls',

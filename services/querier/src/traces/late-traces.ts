@@ -1,14 +1,14 @@
 // Reads the traces of spans that have arrived after their hours' calls were rolled up.
-import { type BoundedRange, overlaps } from '@signaldb/query-kit/time';
+import { type BoundedRange, overlaps, widen } from '@signaldb/query-kit/time';
 import { callsKind, type LateTraces, readTrace, type SpanGroup } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
-import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
-import type { LateHours } from '../index/roll-ups.ts';
+import { fileId, isCommitted, type TableFile, unrestricted } from '../files/table-file.ts';
+import { timesOfHours } from '../index/hours.ts';
+import type { LateHours } from '../index/segments.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { TraceIndex } from './trace-index.ts';
 
-const hourNs = 3_600_000_000_000n;
 const reachNs = BigInt(callsKind.reachMs) * 1_000_000n;
 const traceBytesMax = 4 << 20;
 
@@ -32,7 +32,7 @@ export class LateTraceReader {
   /** Undefined if there are too many. */
   async read({ hours, covered, added }: LateHours): Promise<LateTraces | undefined> {
     const { lateRowsMax } = callsKind;
-    const times = { min: BigInt(hours[0]!) * hourNs - reachNs, max: BigInt(hours.at(-1)! + 1) * hourNs + reachNs - 1n };
+    const times = widen(timesOfHours(hours[0]!, hours.at(-1)), reachNs) as BoundedRange;
     const near = (files: readonly TableFile[]) => files.filter((file) => overlaps(file.times, times)).map(unrestricted);
     const committedRows = added.reduce((sum, { source, rows }) => sum + (source.kind === 'object' ? rows : 0), 0);
     if (committedRows > lateRowsMax) return undefined;
@@ -57,7 +57,7 @@ export class LateTraceReader {
   }
 
   async #spansOf(ids: ReadonlySet<string>, files: readonly TableFile[]): Promise<RecordBatch[] | undefined> {
-    const isIndexed = this.#index.exists && files.some(({ source }) => source.kind === 'object');
+    const isIndexed = this.#index.exists && files.some(isCommitted);
     const found = await Promise.all(
       Array.from(ids, async (id) => {
         const holders = isIndexed ? await this.#index.withTraces(files, [id]) : files;

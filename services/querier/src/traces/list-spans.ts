@@ -8,7 +8,7 @@ import {
   type SpansOfTenant,
   type WholeTable,
 } from '@signaldb/trace-engine';
-import type { TableFile } from '../files/table-file.ts';
+import { isCommitted, type TableFile } from '../files/table-file.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import { filesByTime, filesIn, type LazyFiles } from '../tables/lazy-files.ts';
 import type { QueryContext } from './context.ts';
@@ -53,7 +53,6 @@ const rootlessMax = { small: 4096, large: 32 };
 /** In a large table, traces that began less than this time ago aren't looked up. */
 const runningMs = 60_000;
 
-const isCommitted = ({ source }: TableFile): boolean => source.kind === 'object';
 const fits = (size: Size, limit: Size): boolean => size.files <= limit.files && size.rows <= limit.rows;
 
 const sizeOf = ({ files, manifests }: LazyFiles): Size => ({

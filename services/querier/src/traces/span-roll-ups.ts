@@ -1,17 +1,16 @@
 // Opens the roll-ups of spans that a query can use in place of files.
-import { intersection, nsPerMs, nsPerSecond, type TimeRange } from '@signaldb/query-kit/time';
-import { hourMs } from '@signaldb/side-files/day-index';
-import { openSummary, type Summary } from '@signaldb/side-files/summary';
+import { nsPerSecond, type TimeRange } from '@signaldb/query-kit/time';
 import { isSummarized, type RollUpInfo, type SpanRollUp, spanRollUpKind } from '@signaldb/trace-engine';
 import { type MetricsQuery, type MetricsRange, timeSteps } from '@signaldb/traceql';
-import { fileId } from '../files/table-file.ts';
-import { findRollUps, type MatchingSegment, type RollUpOptions } from '../index/roll-ups.ts';
+import pMap from 'p-map';
+import { hourNs, timesOfHours } from '../index/hours.ts';
+import { type RollUpOptions, ScanPlan } from '../index/scan-plan.ts';
+import { type MatchingSegment, readsAtOnce } from '../index/segments.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
-import { filesIn, type LazyFiles } from '../tables/lazy-files.ts';
+import type { LazyFiles } from '../tables/lazy-files.ts';
 import type { QueryContext } from './context.ts';
 import { reportLeftOut } from './span-summary.ts';
 
-const hourNs = BigInt(hourMs) * nsPerMs;
 /** The shortest interval of a roll-up. */
 const minuteNs = 60n * nsPerSecond;
 
@@ -39,35 +38,25 @@ export async function openRollUps(
   wanted: WantedHours,
   listed: TimeRange,
 ): Promise<{ readonly rollUps: readonly SpanRollUp[]; readonly rest: LazyFiles }> {
-  const table = tables.tables.get('traces')!;
-  const summaries = new Map<MatchingSegment, Summary<RollUpInfo>>();
-  async function accepts(segment: MatchingSegment): Promise<boolean> {
-    const cached = { cache: context.rowGroups.cache, key: segment.uri };
-    const summary = await segment.get(
-      'directory',
-      (read, onDamaged) => openSummary<RollUpInfo>(read, cached, onDamaged),
-      ({ bytes }) => bytes,
-    );
-    if (summary) summaries.set(segment, summary);
-    return summary !== undefined;
-  }
-  const { segments, rest } = await findRollUps(context.sideFiles, table, spanRollUpKind, { ...wanted, accepts });
-  const { policy } = tables;
-  const rollUps = segments.map((segment): SpanRollUp => {
-    const { uri, bytes, baseHour } = segment;
-    const summary = { ...summaries.get(segment)!, policy, onLeftOut: reportLeftOut(context.sideFiles, tables.tenant) };
+  const { tenant, policy } = tables;
+  const plan = new ScanPlan(context, tables.tables.get('traces')!);
+  async function open(segment: MatchingSegment): Promise<SpanRollUp | undefined> {
+    const stored = await segment.summary<RollUpInfo>();
+    if (!stored) return undefined;
+    const { key, bytes, baseHour } = segment;
     const hours = segment.hours.map((hour) => hour - baseHour);
-    const times = { min: BigInt(segment.hours[0]!) * hourNs, max: BigInt(segment.hours.at(-1)! + 1) * hourNs - 1n };
-    const rows = hours.reduce((sum, hour) => sum + summary.blocks[0]!.info.rows[hour]!, 0);
-    const added = new Set(segment.added.map(({ source }) => fileId(source)));
-    const files = async () =>
-      (await filesIn(table, intersection(times, listed)))
-        .filter(
-          ({ source, times: { min = 0n } }) => source.kind === 'object' && segment.hours.includes(Number(min / hourNs)),
-        )
-        .filter(({ source }) => !added.has(fileId(source)))
-        .map((file) => context.spans.unopened(tables, file));
-    return { key: `${uri} ${segment.hours} ${policy?.key ?? ''}`, times, rows, bytes, baseHour, hours, summary, files };
-  });
-  return { rollUps, rest };
+    return {
+      key: `${key} ${segment.hours} ${policy?.key ?? ''}`,
+      times: timesOfHours(segment.hours[0]!, segment.hours.at(-1)),
+      rows: hours.reduce((sum, hour) => sum + stored.blocks[0]!.info.rows[hour]!, 0),
+      bytes,
+      baseHour,
+      hours,
+      summary: { ...stored, policy, onLeftOut: reportLeftOut(context.sideFiles, tenant) },
+      files: async () => (await plan.filesOf([segment], listed)).map((file) => context.spans.unopened(tables, file)),
+    };
+  }
+  const segments = await plan.rollUps(spanRollUpKind, wanted);
+  const opened = await pMap(segments, open, readsAtOnce);
+  return { rollUps: opened.filter((one) => one !== undefined), rest: plan.rest(segments.filter((_, i) => opened[i])) };
 }

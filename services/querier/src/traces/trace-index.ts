@@ -15,7 +15,7 @@ import {
 } from '@signaldb/side-files/trace-index';
 import pMap from 'p-map';
 import type { SideFiles } from '../files/side-files.ts';
-import type { TableFile } from '../files/table-file.ts';
+import { isCommitted, type TableFile } from '../files/table-file.ts';
 import { readIndexRoot } from '../index/index-root.ts';
 import type { LazyFiles, TableManifest } from '../tables/lazy-files.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
@@ -74,7 +74,7 @@ export class TraceIndex {
 
   /** Returns the files that may contain one of these trace ids. */
   async withTraces(files: readonly TableFile[], ids: readonly string[]): Promise<readonly TableFile[]> {
-    const times = files.filter(({ source }) => source.kind === 'object').map((file) => file.times);
+    const times = files.filter(isCommitted).map((file) => file.times);
     if (ids.length > lookUpsPerFile * times.length) return files;
     return this.#keep(files, await this.#lookUp(await this.#root(), ids, times.reduce(hull)));
   }
@@ -101,7 +101,7 @@ export class TraceIndex {
 
   /** Keeps the hits, and the files that none of the segments has. */
   async #keep(files: readonly TableFile[], hits: Hits): Promise<readonly TableFile[]> {
-    const committed = files.filter(({ source }) => source.kind === 'object');
+    const committed = files.filter(isCommitted);
     const near = [...hits.keys()].filter((segment) => {
       const times = timesOf(segment);
       return hits.get(segment) && committed.some((file) => overlaps(file.times, times));

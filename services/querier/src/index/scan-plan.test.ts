@@ -9,7 +9,7 @@ import {
   recentBatch,
   storedFile,
 } from '../testing/indexed-table.ts';
-import { findRollUps, type RollUpOptions } from './roll-ups.ts';
+import { type RollUpOptions, type RuledOut, ScanPlan } from './scan-plan.ts';
 
 const [a, b, c] = [storedFile('a', 0), storedFile('b', 1), storedFile('c', 2, 4)];
 const built = [a, b, c];
@@ -73,21 +73,41 @@ it.each<[string, Partial<IndexedTable & RollUpOptions & { isAdditive: true }>, h
   ['a rejected segment', { accepts: () => false }, [], 'a b c'],
 ])('with %s, each row is in the roll-up or in the rest', async (_, options, hours, ids) => {
   const { table, context } = indexedTable({ built, segment: { kind: 'logs-1' }, ...options });
-  const { segments, rest, restWithout } = await findRollUps(
-    context.sideFiles,
-    table,
-    { name: 'logs-1', isAdditive: options.isAdditive ?? false },
-    { times: hoursBetween(0, 4), ...options },
-  );
+  const plan = new ScanPlan(context, table);
+  const kind = { name: 'logs-1', isAdditive: options.isAdditive ?? false };
+  const segments = await plan.rollUps(kind, { times: hoursBetween(0, 4), ...options });
+  const rest = plan.rest(segments);
   expect([segments.flatMap((one) => one.hours.map((hour) => hour - firstHour)), await idsIn(rest)]).toEqual([
     hours,
     ids,
   ]);
-  expect(await idsIn(restWithout([]))).toBe(await idsIn(table));
+  // A query that loses the segments has each file once.
+  const files = [...rest.files, ...(await plan.filesOf(segments, {}))];
+  expect(await idsIn({ ...rest, files })).toBe(await idsIn(table));
 });
 
 it.each([nsAt(1), nsAt(2) - 1n])('finds the file of an outdated hour at %d', async (time) => {
   const { table, context } = indexedTable({ built, files: [a, storedFile('d', 1), c], segment: { kind: 'logs-1' } });
-  const { rest } = await findRollUps(context.sideFiles, table, { name: 'logs-1' }, { times: {} });
+  const plan = new ScanPlan(context, table);
+  const rest = plan.rest(await plan.rollUps({ name: 'logs-1' }, { times: {} }));
   expect(await idsIn(rest, { min: time, max: time })).toBe('d');
+});
+
+const without = (hours: number[], hit?: number): RuledOut => ({
+  hours: hours.map((hour) => firstHour + hour),
+  hits: hit === undefined ? [] : [{ min: nsAt(hit), max: nsAt(hit) }],
+});
+
+it.each<[string, RuledOut[], usedHours: number, ids: string, manifests: number]>([
+  ['some hours', [without([0, 2])], 0, 'b c', 1],
+  ['all hours', [without([0, 1, 2, 3])], 0, '', 0],
+  ['all but a hit', [without([0, 1, 2, 3], 3)], 0, 'c', 1],
+  ['a hit by another index', [without([0, 1, 2, 3], 1), without([1])], 0, '', 0],
+  ['all but a hit in a rolled-up hour', [without([0, 1, 2, 3], 0)], 1, '', 0],
+])('a query that rules out %s lists only the other files', async (_, ruledOut, usedHours, ids, manifests) => {
+  const { table, context } = indexedTable({ built, segment: { kind: 'logs-1' } });
+  const plan = new ScanPlan(context, table);
+  const isWanted = (hour: number) => hour < firstHour + usedHours;
+  const rest = plan.rest(await plan.rollUps({ name: 'logs-1' }, { times: {}, isWanted }), ruledOut);
+  expect([await idsIn(rest), rest.manifests.length]).toEqual([ids, manifests]);
 });
