@@ -13,7 +13,7 @@ export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export { type RollUpInfo, type SpanRollUp, spanRollUpKind } from './run/span-roll-up.ts';
 export type { SpanSummary } from './run/summary-format.ts';
 export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
-export { listingOf, type SpanListing, type SpansOfTenant, type WholeTable } from './run/tenant-spans.ts';
+export type { SpanListing, SpansOfTenant, WholeTable } from './run/tenant-spans.ts';
 export { extentOfFile } from './run/times.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { anyValueOf, scalarValueOf } from './search/any-value.ts';

@@ -1,6 +1,7 @@
 // Walks through the files of a table by time, and reads a manifest only when the walk reaches its hours. All functions
 // also take tables that were listed whole. services/querier/docs/read-path.md#listing-files has the reasons.
-import { allTime, type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { type Direction, filesByTime, positionOf } from '@signaldb/query-kit/walk';
 import pMap from 'p-map';
 import type { TableFile } from '../files/table-file.ts';
 
@@ -26,13 +27,11 @@ export interface LazyFiles {
   readonly manifests: readonly TableManifest[];
 }
 
-type Direction = 'backward' | 'forward';
+export { filesByTime };
 
 /** Only late rows and wrong clocks make a file or batch span more. No window waits for the end of such a one. */
 const dayNs = 86_400_000_000_000n;
 const readsAtOnce = 48;
-/** A walk reads manifests ahead with as many files as it has passed, and at least this many. */
-const filesAheadMin = 256;
 
 /** A manifest that keeps its files, but not a failure. */
 export function readOnce(manifest: Omit<TableManifest, 'files'>, read: TableManifest['files']): TableManifest {
@@ -49,37 +48,6 @@ export async function filesIn({ files, manifests }: LazyFiles, times: TimeRange)
   const wanted = manifests.filter((manifest) => overlaps(manifest.times, times));
   const listed = await pMap(wanted, (manifest) => manifest.files(), { concurrency: readsAtOnce });
   return [files, ...listed].flatMap((some) => some.filter((file) => overlaps(file.times, times)));
-}
-
-/** Where a walk reaches a range. It reaches lower positions first. */
-const positionOf = ({ min = earliest, max = latest }: TimeRange, direction: Direction): bigint =>
-  direction === 'backward' ? -max : min;
-
-/** Yields the same files by descending `times.max`, or for the direction `forward` by ascending `times.min`. */
-export async function* filesByTime(table: LazyFiles, direction: Direction, times = allTime): AsyncGenerator<TableFile> {
-  const placed = <T extends { readonly times: TimeRange }>(items: readonly T[]) =>
-    items
-      .filter((item) => overlaps(item.times, times))
-      .map((item) => ({ item, at: positionOf(item.times, direction) }));
-  const nextIsLast = (a: { at: bigint }, b: { at: bigint }): number => (a.at < b.at ? 1 : a.at > b.at ? -1 : 0);
-  const manifests = placed(table.manifests).sort(nextIsLast);
-  let files = placed(table.files).sort(nextIsLast);
-  for (let passed = 0; files.length > 0 || manifests.length > 0;) {
-    const [file, manifest] = [files.at(-1), manifests.at(-1)];
-    if (file && (!manifest || file.at < manifest.at)) {
-      passed++;
-      yield files.pop()!.item;
-      continue;
-    }
-    let filesAhead = 0;
-    for (const { item, at } of manifests.slice(-readsAtOnce).reverse()) {
-      if (at !== manifest!.at && filesAhead >= Math.max(filesAheadMin, passed)) break;
-      filesAhead += item.fileCount;
-      // The walk gets a failure when it reaches the manifest.
-      item.files().catch(() => {});
-    }
-    files = files.concat(placed(await manifests.pop()!.item.files())).sort(nextIsLast);
-  }
 }
 
 export interface WindowOptions {

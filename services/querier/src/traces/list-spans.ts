@@ -10,7 +10,7 @@ import {
 } from '@signaldb/trace-engine';
 import { isCommitted, type TableFile } from '../files/table-file.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
-import { filesByTime, filesIn, type LazyFiles } from '../tables/lazy-files.ts';
+import { filesIn, type LazyFiles } from '../tables/lazy-files.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 import type { ListedSpanFile } from './span-groups.ts';
@@ -90,7 +90,6 @@ export async function listSpans(
   const isSmall = !isLazy && fits(sizeOf({ files, manifests: [] }), smallListing);
   const spans = isSmall ? context.fewSpans : context.spans;
   const unopened = (file: TableFile) => spans.unopened(tables, file);
-  const committed = { files: table.files.filter(isCommitted), manifests: table.manifests };
   return {
     files,
     open: async () => ({
@@ -99,9 +98,8 @@ export async function listSpans(
         files.filter((file) => !isCommitted(file)),
         columns,
       ),
-      ...(isLazy
-        ? { listing: listingOf(committed, index, unopened) }
-        : { files: files.filter(isCommitted).map(unopened) }),
+      files: (isLazy ? table.files : files).filter(isCommitted).map(unopened),
+      listing: isLazy ? listingOf(table, index, unopened) : undefined,
       rollUps: divided?.rollUps,
       lookAroundNs: isSmall ? undefined : lookAroundOf(context),
       wholeTable: isSmall && table === whole && isTiny(whole) ? undefined : wholeTableOf(whole, index, files, unopened),
@@ -150,11 +148,9 @@ async function filesRunningIn(table: LazyFiles, index: TraceIndex, times: TimeRa
   return files.filter((file) => overlaps(extentOfFile(file), times));
 }
 
-const listingOf = (table: LazyFiles, index: TraceIndex, unopened: (file: TableFile) => SpanFile): SpanListing => ({
-  runningIn: async (times) => (await filesRunningIn(table, index, times)).map(unopened),
-  async *byTime(direction, times) {
-    for await (const file of filesByTime(table, direction, times)) yield unopened(file);
-  },
+const listingOf = ({ manifests }: LazyFiles, index: TraceIndex, unopened: (file: TableFile) => SpanFile): SpanListing => ({
+  manifests: manifests.map((one) => ({ ...one, files: async () => (await one.files()).map(unopened) })),
+  runningIn: async (times) => (await filesRunningIn({ files: [], manifests }, index, times)).map(unopened),
 });
 
 async function withTraces(index: TraceIndex, files: readonly SpanFile[], ids: readonly string[]): Promise<SpanFile[]> {

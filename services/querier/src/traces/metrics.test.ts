@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { listingOf, type SpanFile } from '@signaldb/trace-engine';
+import { type Direction, filesByTime } from '@signaldb/query-kit/walk';
+import type { SpanFile } from '@signaldb/trace-engine';
 import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
@@ -70,13 +71,18 @@ it('merges the listings of tenants by time, and asks each index only about its o
   const filesAt = (...times: bigint[]) =>
     times.map((at) => ({ key: `${at}`, times: { min: at, max: at } }) as SpanFile);
   const keysOf = (files: readonly SpanFile[]) => files.map(({ key }) => key).join('');
-  const { listing, withTraces } = joinTenants([
+  const lazy = filesAt(1n, 4n, 6n);
+  const manifests = [{ times: {}, fileCount: 3, files: async () => lazy }];
+  const { files, listing, withTraces } = joinTenants([
     { groups: [], files: filesAt(3n, 2n, 5n) },
-    { groups: [], listing: listingOf(filesAt(1n, 4n, 6n)), withTraces: async (own) => own.slice(1, 2) },
+    { groups: [], listing: { manifests, runningIn: async () => lazy }, withTraces: async (own) => own.slice(1, 2) },
     { groups: [] },
   ]);
-  const newestFirst = await Readable.from(listing!.byTime('backward', {})).toArray();
+  const byTime = (direction: Direction, times = {}) =>
+    Readable.from(filesByTime({ files: files!, manifests: listing!.manifests }, direction, times)).toArray();
+  const newestFirst = await byTime('backward');
   expect(keysOf(newestFirst)).toBe('654321');
-  expect(keysOf(await Readable.from(listing!.byTime('forward', { min: 2n })).toArray())).toBe('23456');
+  expect(keysOf(await byTime('forward', { min: 2n }))).toBe('23456');
   expect(keysOf(await withTraces!(newestFirst, []))).toBe('5432');
+  expect(keysOf(await withTraces!(await listing!.runningIn({}), []))).toBe('4');
 });

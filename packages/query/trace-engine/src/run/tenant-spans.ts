@@ -8,6 +8,7 @@ import {
   type TimeRange,
   widen,
 } from '@signaldb/query-kit/time';
+import { type Direction, filesByTime, type Manifest } from '@signaldb/query-kit/walk';
 import type { Cache } from '@signaldb/runtime/cache';
 import type { RootlessLimits, RootlessTraces } from './rootless-traces.ts';
 import { fileOfGroup, groupsOfFiles, type SpanFile } from './span-file.ts';
@@ -16,13 +17,10 @@ import type { SpanRollUp } from './span-roll-up.ts';
 import { extentOfFile, joinRanges } from './times.ts';
 import type { TraceLimit } from './trace-limit.ts';
 
-type Direction = 'backward' | 'forward';
-
 /** Files that are listed only as far as a query gets. */
 export interface SpanListing {
-  /** The files with spans that may start within some times, by descending `times.max` or ascending `times.min`. */
-  byTime(direction: Direction, times: TimeRange): AsyncIterable<SpanFile> | Iterable<SpanFile>;
-  /** The files with spans that may be running within some times. */
+  readonly manifests: readonly Manifest<SpanFile>[];
+  /** Their files with spans that may be running within some times. */
   runningIn(times: TimeRange): Promise<readonly SpanFile[]>;
 }
 
@@ -40,7 +38,7 @@ export interface SpansOfTenant {
   readonly groups: readonly SpanGroup[];
   /** They are in addition to `groups`. */
   readonly files?: readonly SpanFile[] | undefined;
-  /** Takes the place of `files`. Metrics queries don't use it, because their cache has to know all files. */
+  /** Further files. Metrics queries don't use it, because their cache has to know all files. */
   readonly listing?: SpanListing | undefined;
   /** They are in addition to all of these. Only for queries that summaries can serve: see `isSummarized`. */
   readonly rollUps?: readonly SpanRollUp[] | undefined;
@@ -97,7 +95,6 @@ export class TenantSpans {
   readonly traceLimit: TraceLimit | undefined;
   readonly windowSizes: typeof defaultWindows;
   readonly #open: readonly SpanFile[];
-  readonly #listing: SpanListing;
   /** Maps the key of a row group to its file, for the `files` that were opened. */
   readonly #filesOfGroups = new Map<string, SpanFile>();
 
@@ -109,7 +106,6 @@ export class TenantSpans {
     this.traceLimit = listed.traceLimit;
     this.windowSizes = listed.windowSizes ?? defaultWindows;
     this.#open = this.groups.map(fileOfGroup);
-    this.#listing = listed.listing ?? listingOf(this.files);
   }
 
   /** All that has spans, unless there is a `listing`. */
@@ -179,7 +175,7 @@ export class TenantSpans {
     const walk = async (direction: Direction, times: TimeRange): Promise<SpanFile[]> => {
       const files: SpanFile[] = [];
       let beyond = 0;
-      for await (const file of this.#listing.byTime(direction, times)) {
+      for await (const file of this.#byTime(direction, times)) {
         if (!overlaps(file.times, middle) && ++beyond > countMax) break;
         files.push(file);
       }
@@ -217,31 +213,24 @@ export class TenantSpans {
     return near;
   }
 
-  async #runningIn(times: TimeRange): Promise<readonly SpanFile[]> {
-    return [...runningIn(this.#open, times), ...(await this.#listing.runningIn(times))];
+  async #runningIn(times: TimeRange, open = this.#open): Promise<readonly SpanFile[]> {
+    const known = [...open, ...this.files].filter((file) => overlaps(extentOfFile(file), times));
+    return known.concat((await this.listed.listing?.runningIn(times)) ?? []);
+  }
+
+  #byTime(direction: Direction, times: TimeRange): AsyncGenerator<SpanFile> {
+    // Of files with equal times, the walk takes the last one first.
+    const files = this.files.toReversed();
+    return filesByTime({ files, manifests: this.listed.listing?.manifests ?? [] }, direction, times);
   }
 
   async *#filesByTime(
     times: TimeRange,
     { direction = 'forward', withLongSpans }: WindowOptions,
   ): AsyncGenerator<SpanFile> {
-    yield* this.#listing.byTime(direction, times);
-    if (this.listed.listing) yield* listingOf(this.files).byTime(direction, times);
+    yield* this.#byTime(direction, times);
     if (!withLongSpans || times.min === undefined) return;
-    const atStart = await this.#listing.runningIn({ min: times.min, max: times.min });
+    const atStart = await this.#runningIn({ min: times.min, max: times.min }, []);
     yield* atStart.filter((file) => !overlaps(file.times, times));
   }
 }
-
-const runningIn = (files: readonly SpanFile[], times: TimeRange): SpanFile[] =>
-  files.filter((file) => overlaps(extentOfFile(file), times));
-
-/** The listing of files that are all known. */
-export const listingOf = (files: readonly SpanFile[]): SpanListing => ({
-  runningIn: async (times) => runningIn(files, times),
-  byTime(direction, times) {
-    const positionOf = ({ times: { min = earliest, max = latest } }: SpanFile) =>
-      direction === 'backward' ? -max : min;
-    return files.filter((file) => overlaps(file.times, times)).sort((a, b) => Number(positionOf(a) - positionOf(b)));
-  },
-});
