@@ -209,7 +209,7 @@ async function addRolledUp(
   const slice = taskOf(signal);
   const unusable = await forFiles(tenant.rollUps, async (rollUp) => {
     const [set] = needs ? setsFor(rollUp.summary, rollUp.summary.blocks[0]!, needs, sets) : [];
-    const groups = needs && set && (await selectPresent(rollUp, set, { condition, needs }));
+    const groups = needs && set && (await selectPresent(rollUp, set, { condition, needs }, slice));
     await slice.pause();
     if (groups) add(groups);
     return groups ? [] : [rollUp];

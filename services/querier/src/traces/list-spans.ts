@@ -148,7 +148,11 @@ async function filesRunningIn(table: LazyFiles, index: TraceIndex, times: TimeRa
   return files.filter((file) => overlaps(extentOfFile(file), times));
 }
 
-const listingOf = ({ manifests }: LazyFiles, index: TraceIndex, unopened: (file: TableFile) => SpanFile): SpanListing => ({
+const listingOf = (
+  { manifests }: LazyFiles,
+  index: TraceIndex,
+  unopened: (file: TableFile) => SpanFile,
+): SpanListing => ({
   manifests: manifests.map((one) => ({ ...one, files: async () => (await one.files()).map(unopened) })),
   runningIn: async (times) => (await filesRunningIn({ files: [], manifests }, index, times)).map(unopened),
 });

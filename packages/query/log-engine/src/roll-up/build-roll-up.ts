@@ -1,14 +1,12 @@
 // Builds and merges the roll-ups of logs. A build is a query that counts all lines, so resent lines count once.
 import { writeFile } from 'node:fs/promises';
 import { openRowGroups } from '@signaldb/columns';
-import { type ByteReader, ParquetError } from '@signaldb/parquet/scan';
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RollUpBuild, RollUpBuilder, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
-import { openSummary, type Part } from '@signaldb/side-files/summary';
-import { combinationsOf, readMetadata, readStreams, streamKey } from '../labels/index.ts';
-import { distinct } from '../labels/label-column.ts';
+import { openLocalSummary, type Part, requiredPart } from '@signaldb/side-files/summary';
+import { streamKey } from '../labels/index.ts';
 import { scanLogs } from '../search/search-logs.ts';
 import { readLengths } from '../select/line-pages.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
@@ -19,7 +17,7 @@ import { Run } from '../select/run.ts';
 import { labelsOf, streamLabels } from '../select/streams/stream-table.ts';
 import { levelsOf } from '../summary/add-lines.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
-import { offsetsOf, slotsOf } from '../summary/build-summary.ts';
+import { offsetsOf, readCombinations, slotsOf } from '../summary/build-summary.ts';
 import { LineCounts } from './line-counts.ts';
 import { readRollUpNames } from './roll-up-names.ts';
 import { writeRollUp } from './write-roll-up.ts';
@@ -29,11 +27,8 @@ const cacheBytesMax = 64 << 20;
 /** The memory limit for the counts of one hour. A merge holds the counts of a whole day in memory. */
 const hourBytesMax = 24 << 20;
 
-const summaryIn = <Info>(file: ByteReader, place: { readonly cache: Cache; readonly key: string }) =>
-  openSummary<Info>((start, end) => file.read(Math.min(start, file.size), Math.min(end, file.size)), place);
-
 async function groupsOf({ uri: key, data, sideFile }: RollUpFile, cache: Cache): Promise<LogGroup[]> {
-  const summaryOf = logSummaries(async () => sideFile && summaryIn(sideFile, { cache, key }));
+  const summaryOf = logSummaries(async () => sideFile && openLocalSummary(sideFile, { cache, key }));
   const all = await openRowGroups(data!, { cache, key });
   return all.flatMap((rows, i) => {
     const summary = () => summaryOf(i).then((own) => (own?.info.columns === columnsSignature(rows) ? own : undefined));
@@ -59,14 +54,9 @@ async function countLines(groups: readonly LogGroup[], metadata: readonly string
   }
 
   async function addRows({ slice, rows }: RowsPart): Promise<void> {
-    const [streams, lengths] = [await readStreams(slice), await readLengths(slice, run)];
-    const columns = await Promise.all(metadata.map((name) => readMetadata(slice, name)));
-    const levels = columns.flatMap((column, i) => (column ? { name: metadata[i]!, ...distinct(column).value } : []));
+    const lengths = await readLengths(slice, run);
     const slots = slotsOf(offsetsOf(await run.timesOf(slice), slice.rows, startNs), Number(unitNs));
-    const { numbers, count } = combinationsOf(
-      [{ codes: streams.codes, count: streams.labels.length }, ...levels],
-      rows,
-    );
+    const { streams, levelsOf, numbers, count } = await readCombinations(slice, metadata, rows);
     const streamNumbers = new Uint32Array(streams.labels.length);
     const groupOf = new Int32Array(count).fill(-1);
     for (let i = 0; i < rows.length; i++) {
@@ -74,8 +64,7 @@ async function countLines(groups: readonly LogGroup[], metadata: readonly string
       if (groupOf[numbers[i]!]! < 0) {
         const code = streams.codes[row]!;
         streamNumbers[code] ||= counts.streamOf(streamKey(streams.labels[code]!));
-        const pairs = levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
-        groupOf[numbers[i]!] = counts.groupOf(streamNumbers[code]!, JSON.stringify(pairs));
+        groupOf[numbers[i]!] = counts.groupOf(streamNumbers[code]!, levelsOf(row));
       }
       counts.add(groupOf[numbers[i]!]!, slots[row]!, 1, lengths[row]!);
     }
@@ -138,13 +127,12 @@ function addBlock(
 async function merge({ inputs, baseHour, path }: RollUpMerge): Promise<void> {
   const counts = new LineCounts();
   for (const input of inputs) {
-    const { blocks, read } = await summaryIn<RollUpInfo>(input.file, { cache: new Cache({ entriesMax: 1 }), key: '' });
+    const summary = await openLocalSummary<RollUpInfo>(input.file);
+    const { blocks } = summary;
     const [mask, shift] = [maskOf(input), input.baseHour - baseHour];
     for (const [kind, name, hours] of blocks[0]!.info.names!) counts.addName(kind, name, (hours & mask) * 2 ** shift);
     for (const block of blocks.filter(({ info }) => info.set === 'streams')) {
-      const partOf = async (name: string): Promise<Part> =>
-        (await read(name, [block]))?.[0] ??
-        Promise.reject(new ParquetError(`a roll-up is damaged in its part ${name}`));
+      const partOf = (name: string) => requiredPart(summary, block, name);
       const parts = await Promise.all([partOf('groups'), partOf('five minutes'), partOf('five minutes bytes')]);
       addBlock(counts, parts, mask, shift);
     }

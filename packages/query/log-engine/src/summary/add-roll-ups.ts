@@ -17,7 +17,7 @@ import { unitsNs } from '../select/log-summary.ts';
 import type { Plan } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
 import { addCells, levelsOf } from './add-lines.ts';
-import { readsLevels, type SummaryQuery, summarizedNames } from './add-summaries.ts';
+import { bucketsOf, readsLevels, type SummaryQuery, summarizedNames } from './add-summaries.ts';
 import { Adders } from './adders.ts';
 
 /** Cells of this stored size aren't fetched ahead, because a query opens many roll-ups at once. */
@@ -33,9 +33,9 @@ export function rollUpReader(query: SummaryQuery, run: Run): RollUpReader | unde
 
   async function openCells(rollUp: LogRollUp, selected: BlockSelection[], needsLevels: boolean): Promise<AddRollUp> {
     const { summary, baseHour, hours } = rollUp;
-    const unit = hours.every((hour) => bucketsOf(hour, 'hours', query)) ? 'hours' : 'five minutes';
+    const unit = hours.every((hour) => bucketsOfHour(hour, 'hours', query)) ? 'hours' : 'five minutes';
     const buckets = new Int32Array(24 * slotsPerHour[unit]).fill(-1);
-    for (const hour of hours) buckets.set(bucketsOf(hour, unit, query)!, (hour - baseHour) * slotsPerHour[unit]);
+    for (const hour of hours) buckets.set(bucketsOfHour(hour, unit, query)!, (hour - baseHour) * slotsPerHour[unit]);
     const blocks = selected.map(({ block }) => block);
     const read = () =>
       Promise.all([summary.read(unit, blocks), summary.read(`${unit} bytes`, needsBytes ? blocks : [])]);
@@ -56,9 +56,9 @@ export function rollUpReader(query: SummaryQuery, run: Run): RollUpReader | unde
 
   return {
     isWanted(hour) {
-      const ofHour = bucketsOf(hour, 'hours', query);
+      const ofHour = bucketsOfHour(hour, 'hours', query);
       return Boolean(
-        list ? ofHour?.every((bucket) => bucket >= 0) : (ofHour ?? bucketsOf(hour, 'five minutes', query)),
+        list ? ofHour?.every((bucket) => bucket >= 0) : (ofHour ?? bucketsOfHour(hour, 'five minutes', query)),
       );
     },
     async open(rollUp) {
@@ -84,15 +84,14 @@ export function rollUpReader(query: SummaryQuery, run: Run): RollUpReader | unde
 }
 
 /** The bucket of each slot of an hour. Undefined if a slot isn't within one bucket. */
-function bucketsOf(hour: number, unit: RollUpUnit, { bucketOf }: SummaryQuery): number[] | undefined {
-  const unitNs = (2n * unitsNs.hours) / BigInt(slotsPerHour[unit]);
-  const buckets: number[] = [];
-  for (let min = BigInt(hour) * unitsNs.hours; buckets.length < slotsPerHour[unit]; min += unitNs) {
-    const [first, others] = [bucketOf({ min, max: min }), bucketOf({ min: min + 1n, max: min + unitNs - 1n })];
-    if (first === undefined || others === undefined) return undefined;
-    buckets.push(first, others);
-  }
-  return buckets;
+function bucketsOfHour(hour: number, unit: RollUpUnit, query: SummaryQuery): Int32Array | undefined {
+  const min = BigInt(hour) * unitsNs.hours;
+  return bucketsOf(
+    { min, max: min + unitsNs.hours - 1n },
+    min,
+    (2n * unitsNs.hours) / BigInt(slotsPerHour[unit]),
+    query,
+  );
 }
 
 /** Returns the hours in which no permitted line meets a plan's conditions on stream labels and levels. */

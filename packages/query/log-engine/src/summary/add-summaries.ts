@@ -155,7 +155,7 @@ function streamsWithLines({ table: { part, baseUs }, streams }: Selection, range
 /** The longest unit whose cells can serve a query. */
 function coarsestUnit(times: BoundedRange, summary: LogSummary, query: SummaryQuery) {
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
-    const buckets = summary.has(unit) && bucketsOf(times, summary, unitsNs[unit], query);
+    const buckets = summary.has(unit) && bucketsOf(times, BigInt(summary.info.baseNs), unitsNs[unit], query);
     if (buckets) return { unit, buckets };
   }
   return undefined;
@@ -164,14 +164,13 @@ function coarsestUnit(times: BoundedRange, summary: LogSummary, query: SummaryQu
 /** The buckets of whole slots, by their base and unit. The row groups of a sorted day have the same 2,880 slots. */
 const slotBuckets = new WeakMap<SummaryQuery, Map<string, (number | undefined)[]>>();
 
-/** Undefined if a slot isn't within one bucket. */
-function bucketsOf(
+/** The bucket of each slot from a base on, or -1 outside the times. Undefined if a slot isn't within one bucket. */
+export function bucketsOf(
   times: BoundedRange,
-  { info }: LogSummary,
+  baseNs: bigint,
   unitNs: bigint,
   query: SummaryQuery,
 ): Int32Array | undefined {
-  const baseNs = BigInt(info.baseNs);
   const slotOf = (ns: bigint) => 2 * Number((ns - baseNs) / unitNs) + Number((ns - baseNs) % unitNs > 0n);
   const startOf = (slot: number) => baseNs + BigInt(slot >> 1) * unitNs + BigInt(slot & 1);
   const [first, last] = [Math.max(0, slotOf(times.min)), slotOf(times.max)];

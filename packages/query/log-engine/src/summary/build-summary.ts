@@ -7,7 +7,7 @@ import {
   type BlockInput,
   encodePart,
   numberCells,
-  openSummary,
+  openLocalSummary,
   sumByCell,
   writeSummary,
 } from '@signaldb/side-files/summary';
@@ -66,8 +66,7 @@ export async function buildLogSummary(
 
 /** A sort divides a loud stream among row groups whose times may overlap. Each query would have to compare their rows. */
 async function hasEqualLines(all: readonly RowGroup[], bytes: Uint8Array, cache: Cache): Promise<boolean> {
-  const read = async (start: number, end: number) => bytes.subarray(start, end);
-  const summaryOf = logSummaries(() => openSummary(read, { cache, key: 'summary' }));
+  const summaryOf = logSummaries(() => openLocalSummary(bytes, { cache, key: 'summary' }));
   const groups = all.map((rows, i) => logGroup(String(i), rows, { ignoresMark: true, summary: () => summaryOf(i) }));
   const duplicates = new Duplicates(planOf([], []), new Run({ groups }), 'equal');
   for (const group of groups) if ((await duplicates.of(group)).length > 0) return true;
@@ -104,15 +103,20 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   return { info, parts };
 }
 
-/** Numbers the combinations of a stream and levels. Undefined if there are too many. */
-async function groupsOf(rows: RowGroup) {
+/** Numbers the combinations of a stream and some metadata in the selected rows. `levelsOf` returns that metadata as JSON. */
+export async function readCombinations(rows: RowGroup, metadata: readonly string[], selected: Uint32Array) {
   const streams = await readStreams(rows);
-  const columns = await Promise.all(summarizedMetadata.map((name) => readMetadata(rows, name)));
-  const levels = columns.flatMap((column, i) =>
-    column ? { name: summarizedMetadata[i]!, ...distinct(column).value } : [],
-  );
+  const columns = await Promise.all(metadata.map((name) => readMetadata(rows, name)));
+  const levels = columns.flatMap((column, i) => (column ? { name: metadata[i]!, ...distinct(column).value } : []));
+  const levelsOf = (row: number): string =>
+    JSON.stringify(levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : [])));
   const all = [{ codes: streams.codes, count: streams.labels.length }, ...levels];
-  const { numbers, count } = combinationsOf(all, firstRows(rows.rows));
+  return { streams, levelsOf, ...combinationsOf(all, selected) };
+}
+
+/** The combinations of a stream and levels. Undefined if there are too many. */
+async function groupsOf(rows: RowGroup) {
+  const { streams, levelsOf, numbers, count } = await readCombinations(rows, summarizedMetadata, firstRows(rows.rows));
   const groupOf = new Int32Array(count).fill(-1);
   const examples: number[] = [];
   const ofRows = new Uint32Array(rows.rows);
@@ -122,13 +126,11 @@ async function groupsOf(rows: RowGroup) {
   }
   const names = [...new Set(streams.labels.flatMap((stream) => [...stream.keys()]))].sort();
   if (examples.length * rowsPerCellMin > rows.rows || names.length * streams.labels.length > codesMax) return undefined;
-  const levelsOf = (row: number) =>
-    levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
   const part = {
     ...Object.fromEntries(names.map((name) => [labelPrefix + name, streams.labels.map((stream) => stream.get(name))])),
     hashes: Uint32Array.from(streams.labels, (stream) => crc32(streamKey(stream))),
     streamNumbers: Uint32Array.from(examples, (row) => streams.codes[row]!),
-    levels: examples.map((row) => JSON.stringify(levelsOf(row))),
+    levels: examples.map(levelsOf),
   };
   return { ofRows, streams, part };
 }

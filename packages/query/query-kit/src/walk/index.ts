@@ -28,7 +28,11 @@ export const positionOf = ({ min = earliest, max = latest }: TimeRange, directio
   direction === 'backward' ? -max : min;
 
 /** Yields the files that overlap some times by descending `times.max`, or for the direction `forward` by ascending `times.min`. */
-export async function* filesByTime<File extends Timed>(table: LazyList<File>, direction: Direction, times = allTime): AsyncGenerator<File> {
+export async function* filesByTime<File extends Timed>(
+  table: LazyList<File>,
+  direction: Direction,
+  times = allTime,
+): AsyncGenerator<File> {
   const placed = <T extends Timed>(items: readonly T[]) =>
     items
       .filter((item) => overlaps(item.times, times))

@@ -1,11 +1,11 @@
 // Builds and merges the roll-up of calls from the local files that maintenance provides.
 import { writeFile } from 'node:fs/promises';
 import { openRowGroups } from '@signaldb/columns';
-import { type ByteReader, ParquetError } from '@signaldb/parquet';
+import { ParquetError } from '@signaldb/parquet';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RollUpBuilder, RollUpFile } from '@signaldb/side-files/day-index';
-import { openSummary } from '@signaldb/side-files/summary';
+import { openLocalSummary } from '@signaldb/side-files/summary';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import type { SpanFile } from '../run/span-file.ts';
 import { spanGroup } from '../run/span-group.ts';
@@ -33,11 +33,7 @@ export const callsBuilder: RollUpBuilder = {
 };
 
 /** Opens a local segment. Throws ParquetError. */
-export const openCalls = (file: ByteReader) =>
-  openSummary<CallsInfo>((start, end) => file.read(start, Math.min(end, file.size)), {
-    cache: new Cache({ bytesMax: 0 }),
-    key: '',
-  });
+export const openCalls = openLocalSummary<CallsInfo>;
 
 function spanFileOf(
   { uri: key, rows, minMs, maxMs, data, sideFile }: RollUpFile,

@@ -104,7 +104,7 @@ export async function fill(
   const count = ({ min = earliest, max = latest }: TimeRange, change: 1 | -1): void => {
     for (let { from, to } = stepsBetween(steps, { min, max }); from < to; from++) partsLeft[from]! += change;
   };
-  const rollUps = use ? (await Promise.all(tenants.map((tenant) => chooseRollUps(tenant, use)))).flat() : [];
+  const rollUps = use ? (await Promise.all(tenants.map((tenant) => chooseRollUps(tenant, use, signal)))).flat() : [];
   for (const part of tenants.flatMap(({ sources }) => sources)) if (overlaps(part.times, times)) count(part.times, 1);
   const isLast = (step: number): boolean => partsLeft[step] === 1;
   const complete = (added: BoundedRange): void => {

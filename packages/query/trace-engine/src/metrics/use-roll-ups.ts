@@ -3,11 +3,11 @@ import { readAhead, rowsIn, taskOf } from '@signaldb/query-kit';
 import { overlaps } from '@signaldb/query-kit/time';
 import { type Metrics, stepOf } from '@signaldb/traceql';
 import { daySeconds, hourNs, intervalOf, isWhole, tickOf, timesOfIntervals } from '../roll-up/intervals.ts';
-import { partOf, selectInRollUp } from '../roll-up/read-roll-up.ts';
+import { partOf } from '../roll-up/read-roll-up.ts';
 import { forFiles } from '../run/span-file.ts';
 import type { SpanRollUp } from '../run/span-roll-up.ts';
 import type { TenantSpans } from '../run/tenant-spans.ts';
-import type { FetchedBlock } from '../summary/find-blocks.ts';
+import { type FetchedBlock, fetchBlocks } from '../summary/find-blocks.ts';
 import { setsFor } from '../summary/read-summary.ts';
 import { outside, scanned } from '../summary/runs.ts';
 import { pagesOf, tablesOf } from '../summary/tables.ts';
@@ -28,12 +28,18 @@ export interface UsedRollUp {
 }
 
 /** Returns the tenant's roll-ups within the steps, after those that the function can't use have been replaced. */
-export async function chooseRollUps(tenant: TenantSpans, options: UseOptions): Promise<UsedRollUp[]> {
+export async function chooseRollUps(
+  tenant: TenantSpans,
+  options: UseOptions,
+  signal: AbortSignal | undefined,
+): Promise<UsedRollUp[]> {
   const rollUps = tenant.rollUps.filter(({ times }) => overlaps(times, startsOfSteps(options.steps)));
+  const slice = taskOf(signal);
   const used = await forFiles(rollUps, async (rollUp) => {
     const table = chooseTable(rollUp, options);
-    const fetched =
-      table && (await selectInRollUp(rollUp, table.set, options, firstPartsOf(table, options.hasExemplars)));
+    if (!table) return undefined;
+    const use = { block: rollUp.summary.blocks[0]!, set: table.set, parts: firstPartsOf(table, options.hasExemplars) };
+    const [fetched] = await fetchBlocks(rollUp.summary, [use], options, slice);
     return fetched && { tenant, rollUp, table, fetched };
   });
   await tenant.replaceRollUps(rollUps.filter((_, i) => used[i] === undefined));

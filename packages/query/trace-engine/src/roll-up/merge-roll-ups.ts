@@ -1,10 +1,16 @@
 // Merges segments. Their groups are grouped again as if they were spans, so the result has the same limits as any block.
 import { mix } from '@signaldb/hash';
-import { ParquetError } from '@signaldb/parquet';
 import { and, type Mask, noRows } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RollUpMerge } from '@signaldb/side-files/day-index';
-import { encodePart, openSummary, type Part, type PartInput, writeLargeSummary } from '@signaldb/side-files/summary';
+import {
+  encodePart,
+  openLocalSummary,
+  type Part,
+  type PartInput,
+  requiredPart,
+  writeLargeSummary,
+} from '@signaldb/side-files/summary';
 import type { RollUpInfo } from '../run/span-roll-up.ts';
 import {
   type BlockContent,
@@ -73,18 +79,10 @@ async function openInput(
   newBaseHour: number,
   cached: { readonly cache: Cache; readonly key: string },
 ): Promise<MergeInput> {
-  const summary = await openSummary<RollUpInfo>((start, end) => file.read(start, Math.min(end, file.size)), cached);
-  async function read(name: string): Promise<Part> {
-    const [part] = (await summary.read(name, summary.blocks)) ?? [];
-    if (part === undefined) throw new ParquetError(`a roll-up of spans is damaged: the checksum of ${name} is wrong`);
-    return part;
-  }
-  return {
-    block: summary.blocks[0]!,
-    hours: hours.map((hour) => hour - baseHour),
-    shift: baseHour - newBaseHour,
-    read,
-  };
+  const summary = await openLocalSummary<RollUpInfo>(file, cached);
+  const block = summary.blocks[0]!;
+  const read = (name: string) => requiredPart(summary, block, name);
+  return { block, hours: hours.map((hour) => hour - baseHour), shift: baseHour - newBaseHour, read };
 }
 
 function joinSchemas(schemas: readonly Schema[]): Schema {

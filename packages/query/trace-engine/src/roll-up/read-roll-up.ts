@@ -1,10 +1,10 @@
 // Selects groups in the roll-ups of a tenant.
-import { allRows, and, type Mask, noRows } from '@signaldb/query-kit';
+import { allRows, and, type Mask, noRows, type Task } from '@signaldb/query-kit';
 import type { Block, Part } from '@signaldb/side-files/summary';
 import type { RollUpInfo, SpanRollUp } from '../run/span-roll-up.ts';
-import { partNames, type SetName } from '../run/summary-format.ts';
-import type { FetchedBlock } from '../summary/find-blocks.ts';
-import { type GroupQuery, type SelectedGroups, selectGroups } from '../summary/read-summary.ts';
+import type { SetName } from '../run/summary-format.ts';
+import { fetchBlocks } from '../summary/find-blocks.ts';
+import type { GroupQuery, SelectedGroups } from '../summary/read-summary.ts';
 import { outside, runsOf } from '../summary/runs.ts';
 import { pagesOf, tablesOf } from '../summary/tables.ts';
 import { intervalsPerHour } from './intervals.ts';
@@ -13,30 +13,17 @@ import { intervalsPerHour } from './intervals.ts';
 export const partOf = async ({ summary }: SpanRollUp, name: string): Promise<Part | undefined> =>
   (await summary.read(name, summary.blocks))?.[0];
 
-/** Fetches the groups of a set with further parts, and selects groups. Undefined if the query can't use the segment. */
-export async function selectInRollUp(
-  rollUp: SpanRollUp,
-  set: SetName,
-  query: GroupQuery,
-  further: readonly string[] = [],
-): Promise<FetchedBlock | undefined> {
-  const { summary } = rollUp;
-  const names = [partNames.groups(set), ...further];
-  const parts = await Promise.all(names.map((name) => partOf(rollUp, name)));
-  if (parts.includes(undefined)) return undefined;
-  const found = selectGroups({ summary, block: summary.blocks[0]!, set }, parts[0]!, query);
-  return found && { ...found, parts: new Map(names.map((name, i) => [name, parts[i]!])) };
-}
-
-/** Like `selectInRollUp`, without the groups that have no spans in the hours that count. */
+/** Selects among the groups that have spans in the hours that count. Undefined if the query can't use the segment. */
 export async function selectPresent(
   rollUp: SpanRollUp,
   set: SetName,
   query: GroupQuery,
+  slice: Task,
 ): Promise<SelectedGroups | undefined> {
-  const [found, present] = await Promise.all([
-    selectInRollUp(rollUp, set, query),
-    groupsInHours(rollUp.summary.blocks[0]!, set, rollUp.hours, (name) => partOf(rollUp, name)),
+  const block = rollUp.summary.blocks[0]!;
+  const [[found], present] = await Promise.all([
+    fetchBlocks(rollUp.summary, [{ block, set, parts: [] }], query, slice),
+    groupsInHours(block, set, rollUp.hours, (name) => partOf(rollUp, name)),
   ]);
   return found && present && { groups: found.groups, selected: and(present, found.selected) };
 }

@@ -3,9 +3,8 @@
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
-import { Cache } from '@signaldb/runtime/cache';
 import type { SideFilePart } from '@signaldb/side-files';
-import { type BlockInput, mergeSummaries, openSummary, writeSummary } from '@signaldb/side-files/summary';
+import { type BlockInput, mergeSummaries, openLocalSummary, writeSummary } from '@signaldb/side-files/summary';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { type BlockInfo, shapesOf } from '../run/summary-format.ts';
 import { intervalAt, secondOf } from './seconds.ts';
@@ -46,8 +45,7 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
  */
 export async function joinSummaries(files: readonly SideFilePart[]): Promise<Uint8Array | undefined> {
   const bytes = mergeSummaries(files);
-  const cached = { cache: new Cache({ bytesMax: 1 }), key: '' };
-  const { blocks } = await openSummary<BlockInfo>(async (start, end) => bytes.subarray(start, end), cached);
+  const { blocks } = await openLocalSummary<BlockInfo>(bytes);
   const small = blocks.filter(({ info }) => info.rows < blockRowsMax / 4);
   const groups = small.reduce((sum, { info }) => sum + info.sets.operations!.groups, 0);
   return small.length > 2 && groups > busyGroupsMax ? undefined : bytes;

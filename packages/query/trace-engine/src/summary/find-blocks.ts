@@ -1,10 +1,10 @@
 // Divides the files of a query into blocks of summaries and row groups that have to be scanned, and fetches the blocks.
 import { type Mask, readAhead, type Task, taskOf } from '@signaldb/query-kit';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
-import type { Part } from '@signaldb/side-files/summary';
+import type { Block, Part } from '@signaldb/side-files/summary';
 import { forFiles, type SpanFile } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import { partNames, type SetName, type SpanSummary } from '../run/summary-format.ts';
+import { type BlockContent, partNames, type SetName, type SpanSummary } from '../run/summary-format.ts';
 import { covers, type GroupQuery, type SelectedGroups, type SpanBlock, selectGroups, timesOf } from './read-summary.ts';
 
 /** What a query reads of a block. */
@@ -77,8 +77,8 @@ export async function visitBlocks<Use extends BlockUse>(
 ): Promise<Map<SpanGroup, Use & PermittedBlock>> {
   const slice = taskOf(signal);
   const scanned = new Map<SpanGroup, Use & PermittedBlock>();
-  const ahead = { open: (one: FoundBlocks<Use>) => fetchBlocks(one, query, slice), aheadMax: () => filesAhead };
-  for await (const [{ file, blocks }, fetched] of readAhead(found, ahead)) {
+  const open = ({ summary, blocks }: FoundBlocks<Use>) => fetchBlocks(summary, blocks, query, slice);
+  for await (const [{ file, blocks }, fetched] of readAhead(found, { open, aheadMax: () => filesAhead })) {
     for (const [i, use] of blocks.entries()) {
       signal?.throwIfAborted();
       await slice.pause();
@@ -89,9 +89,10 @@ export async function visitBlocks<Use extends BlockUse>(
   return scanned;
 }
 
-/** Has no element for a block that is damaged, gone, or lacks a column. */
-async function fetchBlocks(
-  { summary, blocks }: FoundBlocks<BlockUse>,
+/** Selects groups in blocks of a summary or roll-up. Has no element for a block that is damaged, gone, or lacks a column. */
+export async function fetchBlocks<Info extends BlockContent>(
+  summary: SpanSummary<Info>,
+  blocks: readonly (BlockUse & { readonly block: Block<Info> })[],
   query: GroupQuery,
   slice: Task,
 ): Promise<(FetchedBlock | undefined)[]> {
@@ -110,7 +111,9 @@ async function fetchBlocks(
   }
   if (!(await fetch(blocks.map((use) => [partNames.groups(use.set), ...use.parts])))) return [];
   await slice.pause();
-  const found = blocks.map((use, i) => selectGroups(use, parts[i]!.get(partNames.groups(use.set))!, query));
+  const found = blocks.map(({ block, set }, i) =>
+    selectGroups({ summary, block, set }, parts[i]!.get(partNames.groups(set))!, query),
+  );
   if (!(await fetch(blocks.map((use, i) => (found[i] && use.laterParts?.(found[i].selected)) ?? [])))) return [];
   return found.map((own, i) => own && { ...own, parts: parts[i]! });
 }

@@ -5,8 +5,9 @@
 import { appendFileSync, createReadStream } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
+import type { ByteReader } from '@signaldb/parquet';
 import { ParquetError } from '@signaldb/parquet/thread';
-import type { Cache } from '@signaldb/runtime/cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { versionOf, withHeader, withoutHeader } from '../header.ts';
 import type { SideFilePart } from '../kind.ts';
 import { encodePart, Part, type PartInput } from './part.ts';
@@ -145,6 +146,22 @@ export async function openSummary<Info>(
       return parts as Part[];
     },
   };
+}
+
+/** The same for a builder's file on the disk or in memory. By default, no part is kept. */
+export function openLocalSummary<Info>(
+  file: ByteReader | Uint8Array,
+  place = { cache: new Cache({ bytesMax: 0 }), key: '' },
+): Promise<Summary<Info>> {
+  if (file instanceof Uint8Array) return openSummary(async (start, end) => file.subarray(start, end), place);
+  return openSummary((start, end) => file.read(Math.min(start, file.size), Math.min(end, file.size)), place);
+}
+
+/** Fetches a part for a builder, which has no data file to fall back on. Throws ParquetError. */
+export async function requiredPart<Info>(summary: Summary<Info>, block: Block<Info>, name: string): Promise<Part> {
+  const [part] = (await summary.read(name, [block])) ?? [];
+  if (part === undefined) throw new ParquetError(`a roll-up is damaged: the checksum of its part ${name} is wrong`);
+  return part;
 }
 
 /** The summary for files whose row groups were joined. Throws ParquetError. */

@@ -6,6 +6,7 @@
 import { commitWithRetry, mayDeleteFiles, type TableMetadata, takesRows } from '@signaldb/iceberg';
 import { type HourRange, hourRangeOf, type RollUpSegment, sumByHours } from '@signaldb/side-files/day-index';
 import {
+  encodeRoot,
   fileIdsOf,
   type IndexRoot,
   rootNameOf,
@@ -107,7 +108,7 @@ export async function commitRoot(
     manifests,
     ...(rollUps.length > 0 && { rollUps, hours: Object.fromEntries(hours()) }),
   };
-  const rootName = segments.length + rollUps.length > 0 ? await stored.writeRoot(root) : undefined;
+  const rootName = segments.length + rollUps.length > 0 ? await stored.put(encodeRoot(root)) : undefined;
   await commitProperty(context, table, traceIndexProperty, rootName);
   const used = new Set(stored.keysOf(rootName, root));
   const replaced = stored.keysOf(latest.rootName, latest.root).filter((key) => !used.has(key));

@@ -1,6 +1,5 @@
 // Builds and merges segments of roll-ups on the writer's disk, and uploads them.
 
-import { randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { columnRevisionOf, type TableMetadata } from '@signaldb/iceberg';
@@ -8,7 +7,6 @@ import { ifPresent } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { freeDiskBytes } from '@signaldb/runtime';
 import { type BuildOutcome, hourMs, type RollUpSegment } from '@signaldb/side-files/day-index';
-import { indexObjectOf } from '@signaldb/side-files/trace-index';
 import { sideFileOf } from '@signaldb/tables';
 import pMap from 'p-map';
 import { openDataFile } from '../../files/foreign-files.ts';
@@ -22,7 +20,7 @@ import { withTableNames } from '../named-file.ts';
 import { rangeOf } from './index-state.ts';
 import type { LiveRollUp, WantedHours } from './plan-roll-ups.ts';
 import type { SpanFile } from './span-files.ts';
-import { isUnreadable } from './stored-index.ts';
+import { isUnreadable, StoredIndex } from './stored-index.ts';
 
 /** The writer's disk has no room for the inputs of a roll-up. */
 export class NoRoomError extends Error {}
@@ -39,6 +37,7 @@ const fetchesAtOnce = 4;
 
 /** Writes one segment from new hours, or from other segments. Its methods throw errors that may be temporary. */
 export class RollUpWriter implements AsyncDisposable {
+  readonly stored: StoredIndex;
   readonly #context: MaintenanceContext;
   readonly #table: MaintainedTable;
   readonly #metadata: TableMetadata;
@@ -50,6 +49,7 @@ export class RollUpWriter implements AsyncDisposable {
     this.#context = context;
     this.#table = table;
     this.#metadata = table.state.metadata;
+    this.stored = new StoredIndex(context, this.#metadata);
     this.#kind = kind;
     this.#scratch = new ScratchFiles(context);
   }
@@ -84,7 +84,7 @@ export class RollUpWriter implements AsyncDisposable {
     const fetchAndJoin = async (): Promise<LocalSegment> => {
       for (const { segment, hours } of inputs) {
         const [file, { baseHour, digests }] = [this.#scratch.newPath(), segment];
-        await store.download(this.#keyOf(segment.name), file, { signal });
+        await store.download(this.stored.keyOf(segment.name), file, { signal });
         this.#parts.push({ file, baseHour, digests: new Map(hours.map((hour) => [hour, digests[hour - baseHour]!])) });
       }
       return this.#join();
@@ -93,16 +93,6 @@ export class RollUpWriter implements AsyncDisposable {
       this.#giveUp(error, 'roll-ups cannot be merged and will be rebuilt'),
     );
     return joined && this.#upload(joined);
-  }
-
-  /** Deletes segments that no root has named. */
-  async discard(segments: readonly RollUpSegment[]): Promise<void> {
-    const { store, stopping: signal } = this.#context;
-    if (segments.length > 0)
-      await store.delete(
-        segments.map(({ name }) => this.#keyOf(name)),
-        { signal },
-      );
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -158,9 +148,8 @@ export class RollUpWriter implements AsyncDisposable {
   }
 
   async #upload({ file: path, baseHour, digests }: LocalSegment): Promise<RollUpSegment> {
-    const { store, stopping: signal, now } = this.#context;
-    const [name, { size }] = [randomUUID(), await stat(path)];
-    await store.put(this.#keyOf(name), { path }, { signal });
+    const { size } = await stat(path);
+    const name = await this.stored.put({ path });
     const length = Math.max(...digests.keys()) - baseHour + 1;
     return {
       name,
@@ -169,7 +158,7 @@ export class RollUpWriter implements AsyncDisposable {
       baseHour,
       digests: Array.from({ length }, (_, i) => digests.get(baseHour + i) ?? null),
       revision: columnRevisionOf(this.#metadata),
-      builtMs: now(),
+      builtMs: this.#context.now(),
     };
   }
 
@@ -179,10 +168,6 @@ export class RollUpWriter implements AsyncDisposable {
     const free = await freeDiskBytes(dirname(this.#scratch.newPath()));
     if (needed > free)
       throw new NoRoomError(`the writer's disk has ${free} bytes free, and ${needed} are needed; enlarge the disk`);
-  }
-
-  #keyOf(name: string): string {
-    return indexObjectOf(this.#context.store.keyOf(this.#metadata.location), name);
   }
 
   #giveUp(err: unknown, warning: string): undefined {

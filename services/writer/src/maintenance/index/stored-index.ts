@@ -7,7 +7,6 @@ import { isNotFound, ObjectStoreError } from '@signaldb/object-store';
 import { bytesReader, ParquetError } from '@signaldb/parquet';
 import type { ReadRange } from '@signaldb/side-files';
 import {
-  encodeRoot,
   entriesOfSegment,
   entrySource,
   hashesOfFile,
@@ -78,11 +77,17 @@ export class StoredIndex {
     return unlessUnreadable(store.get(this.keyOf(name), { signal }).then(parseRoot));
   }
 
-  /** Returns its name. */
-  async writeRoot(root: IndexRoot): Promise<string> {
+  /** Stores a root or a segment, and returns its name. */
+  async put(content: Uint8Array | { readonly path: string }): Promise<string> {
     const name = randomUUID();
-    await this.#context.store.put(this.keyOf(name), encodeRoot(root), { signal: this.#context.stopping });
+    await this.#context.store.put(this.keyOf(name), content, { signal: this.#context.stopping });
     return name;
+  }
+
+  /** Deletes segments that no root has named. */
+  async discard(segments: readonly { readonly name: string }[]): Promise<void> {
+    const keys = segments.map(({ name }) => this.keyOf(name));
+    if (keys.length > 0) await this.#context.store.delete(keys, { signal: this.#context.stopping });
   }
 
   /** Undefined if the segment is missing or damaged. */
@@ -118,9 +123,9 @@ export class StoredIndex {
   ): Promise<{ readonly segment: Segment; readonly files: readonly IndexedFile[] }> {
     const { store, stopping, now } = this.#context;
     await using scratch = new ScratchFiles({ store, stopping, hotFiles });
-    const [path, name] = [scratch.newPath(), randomUUID()];
+    const path = scratch.newPath();
     await writeFile(path, writeSegment(inputs), { signal: stopping });
-    await store.put(this.keyOf(name), { path }, { signal: stopping });
+    const name = await this.put({ path });
     const files = inputs.flatMap((input) => input.files).filter((file) => file !== undefined);
     const minMs = Math.min(...parts.map((part) => part.minMs));
     const maxMs = Math.max(...parts.map((part) => part.maxMs));

@@ -99,17 +99,15 @@ async function publish(
   notes: IndexState,
   change: () => Promise<void>,
 ): Promise<void> {
-  const { store, stopping: signal } = context;
   const stored = new StoredIndex(context, table.state.metadata);
-  const keysOf = (objects: readonly { readonly name: string }[]) => objects.map(({ name }) => stored.keyOf(name));
   try {
     await change();
   } catch (error) {
     // If this fails too, the search for orphans finds them.
-    await store.delete(keysOf(set.written), { signal }).catch(() => {});
+    await stored.discard(set.written).catch(() => {});
     throw error;
   }
   await commitRoot(context, table, notes, set.root());
   notes.segments = set.segments;
-  await store.delete(keysOf(set.written.filter((segment) => !set.segments.has(segment))), { signal });
+  await stored.discard(set.written.filter((segment) => !set.segments.has(segment)));
 }

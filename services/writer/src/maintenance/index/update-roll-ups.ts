@@ -206,7 +206,9 @@ const asLive = (segment: RollUpSegment | undefined): LiveRollUp[] =>
 async function merge({ context, table, notes }: RollUpVisit, day: Day, inputs: readonly LiveRollUp[]): Promise<void> {
   await using writer = new RollUpWriter(context, table, day.kind);
   replace(day, inputs, asLive(await writer.merge(inputs)));
-  await writer.discard(inputs.map(({ segment }) => segment).filter((segment) => !notes.rollUps.includes(segment)));
+  await writer.stored.discard(
+    inputs.map(({ segment }) => segment).filter((segment) => !notes.rollUps.includes(segment)),
+  );
 }
 
 function replace({ live }: Day, inputs: readonly LiveRollUp[], merged: readonly LiveRollUp[]): void {
