@@ -102,9 +102,10 @@ it('finds a late line before and after its commit, also in a querier that has ca
   };
   try {
     expect(await results()).toEqual([2 * hours, 0]);
+    // The first of these equals a stored line. It counts too, as all records of OTLP do.
     for (const step of [() => write([7, 7.25]), () => world.commit().then(() => world.forgetHot()), rollUp]) {
       await step();
-      expect(await results()).toEqual([2 * hours + 1, 1]);
+      expect(await results()).toEqual([2 * hours + 2, 1]);
     }
   } finally {
     await querier.close();

@@ -1,7 +1,7 @@
 // Answers counts of spans by their parents from the roll-up of calls: packages/query/trace-engine/docs/calls-format.md.
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { allTime, type BoundedRange, widen } from '@signaldb/query-kit/time';
-import { openSummary } from '@signaldb/side-files/summary';
+import { openLocalSummary } from '@signaldb/side-files/summary';
 import {
   type CallSegment,
   type CallsInfo,
@@ -119,10 +119,7 @@ function callSegmentOf({ rowGroups: { cache } }: QueryContext, segment: Matching
   const open: CallSegment['open'] = () =>
     segment.get(
       'calls',
-      async (read) => {
-        const bytes = await read(0, size);
-        return openSummary<CallsInfo>(async (start, end) => bytes.subarray(start, end), { cache, key });
-      },
+      async (read) => openLocalSummary<CallsInfo>(await read(0, size), { cache, key }),
       () => size,
     );
   return { baseHour, hours, open };

@@ -3,9 +3,10 @@
 import { type BlockInput, encodePart, writeSummary } from '@signaldb/side-files/summary';
 import { combinationsOf, type LabelSet, streamKey } from '../labels/index.ts';
 import { TextNumbers } from '../labels/label-column.ts';
-import { type NameKind, type RollUpInfo, slotsPerHour } from '../select/log-roll-up.ts';
+import { type NameKind, type RollUpInfo, type RollUpUnit, slotsPerHour } from '../select/log-roll-up.ts';
 import { firstRows } from '../select/rows.ts';
 import { labelPrefix } from '../select/streams/stream-table.ts';
+import { CellWriter, typed } from '../summary/cell-writer.ts';
 import type { LineCounts } from './line-counts.ts';
 
 const streamsPerBlock = 1024;
@@ -84,45 +85,11 @@ function chooseWorkloads(streams: readonly Stream[]): { workloads: Stream[]; omi
   return { workloads, omitted: [...omitted] };
 }
 
-/** Collects the cells of one unit, group by group. */
-class CellWriter {
-  /** The current group, by slot. */
-  readonly lines: Float64Array;
-  readonly bytes: Float64Array;
-  readonly #arrays: Record<'lengths' | 'distances' | 'counts' | 'bytes', number[]> = {
-    lengths: [],
-    distances: [],
-    counts: [],
-    bytes: [],
-  };
-
-  constructor(slots: number) {
-    this.lines = new Float64Array(slots);
-    this.bytes = new Float64Array(slots);
-  }
-
-  endGroup(): void {
-    const { lengths, distances, counts, bytes } = this.#arrays;
-    const first = counts.length;
-    for (let slot = 0, previous = 0; slot < this.lines.length; slot++) {
-      if (this.lines[slot] === 0) continue;
-      distances.push(slot - previous);
-      counts.push(this.lines[slot]!);
-      bytes.push(this.bytes[slot]!);
-      this.lines[slot] = this.bytes[slot] = 0;
-      previous = slot;
-    }
-    lengths.push(counts.length - first);
-  }
-
-  encode(unit: string): Record<string, Uint8Array> {
-    const { bytes, ...cells } = this.#arrays;
-    return { [unit]: encodePart(typed(cells)), [`${unit} bytes`]: encodePart(typed({ bytes })) };
-  }
-}
-
-const typed = (arrays: Record<string, number[]>): Record<string, Float64Array> =>
-  Object.fromEntries(Object.entries(arrays).map(([name, numbers]) => [name, new Float64Array(numbers)]));
+/** Bytes are a part of their own, because most queries only count lines. */
+const encodeCells = (unit: RollUpUnit, { arrays: { bytes, ...cells } }: CellWriter): Record<string, Uint8Array> => ({
+  [unit]: encodePart(typed(cells)),
+  [`${unit} bytes`]: encodePart(typed({ bytes })),
+});
 
 function encodeBlock(streams: readonly Stream[], counts: LineCounts, hourCount: number): Record<string, Uint8Array> {
   const [fine, coarse] = [new CellWriter(hourCount * fineSlots), new CellWriter(hourCount * slotsPerHour.hours)];
@@ -151,5 +118,5 @@ function encodeBlock(streams: readonly Stream[], counts: LineCounts, hourCount: 
   const names = [...new Set(labels.flatMap((own) => [...own.keys()]))].sort();
   const columns = Object.fromEntries(names.map((name) => [labelPrefix + name, labels.map((own) => own.get(name))]));
   const groups = encodePart({ ...columns, streamHours, levels, ...typed({ streamNumbers, groupHours }) });
-  return { groups, ...coarse.encode('hours'), ...fine.encode('five minutes') };
+  return { groups, ...encodeCells('hours', coarse), ...encodeCells('five minutes', fine) };
 }

@@ -2,13 +2,12 @@
 import { crc32 } from 'node:zlib';
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
+import { type RowLists, rowsByKey } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
 import {
   type BlockInput,
   encodePart,
-  numberCells,
   openLocalSummary,
-  sumByCell,
   writeSummary,
 } from '@signaldb/side-files/summary';
 import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
@@ -29,12 +28,14 @@ import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { codesMax, labelPrefix } from '../select/streams/stream-table.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
+import { CellWriter, typed } from './cell-writer.ts';
 
 /** With fewer rows for each group or cell, reading the summary would save little. */
 const rowsPerCellMin = 3;
 /** Times within a row group are exact as numbers up to about 100 days. */
 const spanNsMax = 32n * 24n * unitsNs.hours;
-const slotsMax = 4096;
+/** Limits of the slots of a unit, and of their product with the groups. */
+const [slotsMax, groupSlotsMax] = [4096, 1 << 23];
 /** For the columns of one row group, or of two that are compared. */
 const cacheBytesMax = 32 << 20;
 
@@ -87,11 +88,11 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   const parts: Record<string, Uint8Array> = { groups: encodePart({ ...groups.part, ...measures }) };
   if (measures.otherRows.every((count) => count === 0))
     parts.rows = encodePart({ levels: Array.from(groups.ofRows, (number) => groups.part.levels[number]) });
+  const byGroup = rowsByKey(groups.ofRows, groups.part.levels.length);
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
     if ((2n * (max - baseNs)) / unitsNs[unit] >= slotsMax) continue;
-    const found = numberCells(groups.ofRows, groups.part.levels.length, slotsOf(offsets, Number(unitsNs[unit])));
-    if (found && found.cells.counts.length * rowsPerCellMin <= rows.rows)
-      parts[unit] = encodePart({ ...found.cells, bytes: sumByCell(found, lengths) });
+    const cells = cellsOf(byGroup, slotsOf(offsets, Number(unitsNs[unit])), lengths);
+    if (cells) parts[unit] = encodePart(typed(cells.arrays));
   }
   const info = {
     baseNs: String(baseNs),
@@ -101,6 +102,24 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
     levelsBySeverity: true as const,
   };
   return { info, parts };
+}
+
+/** Undefined if there are too many. */
+function cellsOf({ starts, rows }: RowLists, slots: Uint32Array, lengths: Uint32Array): CellWriter | undefined {
+  let slotCount = 0;
+  for (let row = 0; row < slots.length; row++) if (slots[row]! >= slotCount) slotCount = slots[row]! + 1;
+  if ((starts.length - 1) * slotCount > groupSlotsMax) return undefined;
+  const cells = new CellWriter(slotCount);
+  for (let group = 1, i = 0; group < starts.length; group++) {
+    for (; i < starts[group]!; i++) {
+      const row = rows[i]!;
+      cells.lines[slots[row]!]!++;
+      cells.bytes[slots[row]!]! += lengths[row]!;
+    }
+    cells.endGroup();
+    if (cells.arrays.counts.length * rowsPerCellMin > rows.length) return undefined;
+  }
+  return cells;
 }
 
 /** Numbers the combinations of a stream and some metadata in the selected rows. `levelsOf` returns that metadata as JSON. */

@@ -1,4 +1,3 @@
-export { type Cells, numberCells, type RowCells, sumByCell } from './cells.ts';
 export { encodePart, type Numbers, Part, type PartInput, type StoredValue } from './part.ts';
 export {
   type Block,

@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { Column } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
 import { Cache } from '@signaldb/runtime/cache';
-import { mergeSummaries, numberCells, openSummary, sumByCell, writeSummary } from './index.ts';
+import { mergeSummaries, openSummary, writeSummary } from './index.ts';
 import { encodePart, Part, type StoredValue } from './part.ts';
 
 function valuesIn({ codes, values }: Column): StoredValue[] {
@@ -32,19 +32,6 @@ describe('a part', () => {
     [[undefined]],
   ])('keeps the column %p', (values) => {
     expect(valuesIn(new Part(encodePart({ values })).column('values')!)).toEqual(values);
-  });
-});
-
-describe('cells', () => {
-  it('count and sum rows by group and interval', () => {
-    const found = numberCells(Uint32Array.of(2, 0, 2, 2, 0), 3, Uint32Array.of(7, 1, 3, 7, 1))!;
-    const { lengths, distances, counts } = found.cells;
-    const sums = sumByCell(found, [1, 2, 4, 8, 16]);
-    expect([lengths, distances, counts, sums].map(String)).toEqual(['1,0,2', '1,3,4', '2,1,2', '18,4,9']);
-  });
-
-  it('are bounded', () => {
-    expect(numberCells(Uint32Array.of(0), 1000, Uint32Array.of(1e6))).toBeUndefined();
   });
 });
 
