@@ -54,7 +54,7 @@ export interface SideFileJob extends NamedFile {
 
 /** An input of a roll-up on this machine's disk. */
 export interface FetchedFile extends Pick<RollUpFile, 'uri' | 'rows' | 'minMs' | 'maxMs'> {
-  readonly data: NamedFile | undefined;
+  readonly data: NamedFile;
   readonly sideFile: string | undefined;
 }
 
@@ -90,8 +90,7 @@ const builderOf = ({ kind }: OfKind) => rollUpKinds.find(({ name }) => name === 
 
 const openFetched = ({ data, sideFile, ...file }: FetchedFile): RollUpFile => ({
   ...file,
-  data: data && withFooter(data),
-  stored: data && diskReader(data.path),
+  data: withFooter(data),
   sideFile: sideFile === undefined ? undefined : diskReader(sideFile),
 });
 

@@ -9,10 +9,8 @@ import { spanRollUpKind } from '@signaldb/trace-engine/span-roll-up';
 export interface BuiltRollUp extends RollUpKind {
   /** The names of the tables that get it. */
   readonly tables: readonly string[];
-  /** The name of the side file that it is built from. A file without one comes with its rows. */
+  /** The name of a side file that saves the builder work. */
   readonly sideFile?: string;
-  /** Whether it needs the rows of files with a side file too. */
-  readonly needsRows?: boolean;
   /** With `readsNeighbours`: it gets the files that have rows this close to its hours. At most an hour. */
   readonly reachMs?: number;
   /** If set, it is built only for the times for which a query has asked for this name. See `wantedSinceMs`. */
@@ -25,27 +23,23 @@ export const rollUpKinds: readonly BuiltRollUp[] = [
     ...logCountsKind,
     tables: ['logs'],
     sideFile: 'logSummary',
-    needsRows: true,
     load: async () => (await import('@signaldb/log-engine/build-roll-up')).logCountsBuilder,
   },
   { ...logIdsKind, tables: ['logs'], load: async () => (await import('@signaldb/log-engine/build-ids')).logIdsBuilder },
   ...metricRollUps.map((kind) => ({
     ...kind,
     sideFile: 'seriesIndex',
-    needsRows: true,
     load: async () => (await import('@signaldb/metric-engine/roll-up-builder')).metricRollUpBuilder,
   })),
   {
     ...spanRollUpKind,
     tables: ['traces'],
-    needsRows: true,
     load: async () => (await import('@signaldb/trace-engine/build-roll-up')).spanRollUpBuilder,
   },
   {
     ...callsKind,
     tables: ['traces'],
     sideFile: 'traceFilter',
-    needsRows: true,
     load: async () => (await import('@signaldb/trace-engine/calls-builder')).callsBuilder,
   },
 ];

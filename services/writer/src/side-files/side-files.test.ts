@@ -19,7 +19,7 @@ it('leaves out a side file that cannot be built, or that a part lacks or has dam
 it('builds the same side files of logs together as one by one, and reads the lines once', async () => {
   const lineOf = (i: number) => [1_767_225_600_000_000_000n + BigInt(i), `paid ${hash('sha512', `${i}`)}`] as const;
   const entries = Array.from({ length: 10_000 }, (_, i) => lineOf(i));
-  const data = (await rollUpFileOf([{ labels: { app: 'shop' }, entries }])).data!;
+  const data = (await rollUpFileOf([{ labels: { app: 'shop' }, entries }])).data;
   let bytesRead = 0;
   const file: ByteReader = {
     size: data.size,

@@ -17,7 +17,7 @@ async function inputOf(file: ByteReader): Promise<SegmentInput> {
   return { files, sources: [entriesOfSegment(afterHeader(read), size)] };
 }
 
-/** It needs the rows of all files. */
+/** It declines hours with too many files. */
 export const logIdsBuilder: RollUpBuilder = {
   async build({ baseHour, hours, files, path }) {
     if (files.length > (hours.length * segmentFilesMax) / 24) return 'declined';
@@ -32,7 +32,7 @@ export const logIdsBuilder: RollUpBuilder = {
           spilled.push(await inputOf(blockingReader(own, (await stat(own)).size)));
           heldKeys = 0;
         }
-        const { runs, tierCount } = await keysOfFile(data!, rows);
+        const { runs, tierCount } = await keysOfFile(data, rows);
         const entries = runs.reduce((sum, { length }) => sum + length, 0);
         // Neighbouring files overlap at their ends.
         const middleMs = Math.floor((minMs + maxMs) / 2) - baseHour * hourMs;

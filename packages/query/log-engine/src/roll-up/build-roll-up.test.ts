@@ -65,7 +65,7 @@ const cache = new Cache({ bytesMax: 1 << 26 });
 async function compare(query: Query, view: View = {}, segment = day): Promise<string> {
   const groups: LogGroup[] = [];
   for (const { uri, data } of files)
-    for (const rows of await openRowGroups(data!, { cache, key: `${uri} ${view.policy?.key}` }))
+    for (const rows of await openRowGroups(data, { cache, key: `${uri} ${view.policy?.key}` }))
       groups.push(logGroup(uri, view.tenant ? withTenantLabel(rows, view.tenant) : rows, view));
   const rollUp = await open(segment);
   let [part, used] = ['', 'none'];

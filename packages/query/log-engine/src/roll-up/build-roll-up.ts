@@ -29,10 +29,10 @@ const hourBytesMax = 24 << 20;
 
 async function groupsOf({ uri: key, data, sideFile }: RollUpFile, cache: Cache): Promise<LogGroup[]> {
   const summaryOf = logSummaries(async () => sideFile && openLocalSummary(sideFile, { cache, key }));
-  const all = await openRowGroups(data!, { cache, key });
+  const all = await openRowGroups(data, { cache, key });
   return all.flatMap((rows, i) => {
     const summary = () => summaryOf(i).then((own) => (own?.info.columns === columnsSignature(rows) ? own : undefined));
-    const bytes = data!.size / all.length;
+    const bytes = data.size / all.length;
     // Rows may have differed only in a column that was dropped.
     return rows.rows > 0 ? logGroup(`${key} ${i}`, rows, { summary, bytes, ignoresMark: true }) : [];
   });
@@ -140,5 +140,5 @@ async function merge({ inputs, baseHour, path }: RollUpMerge): Promise<void> {
   await writeFile(path, writeRollUp(counts, Math.max(...inputs.flatMap(({ hours }) => hours)) + 1 - baseHour));
 }
 
-/** It needs the rows of all files, and declines hours with too many streams or names. */
+/** It declines hours with too many streams or names. */
 export const logCountsBuilder: RollUpBuilder = { build, merge };

@@ -60,9 +60,7 @@ test.each<[string, number[]]>([
 ])('%s leaves the files %j, and no other has a line', async (pipeline, expected) => {
   expect(await find(pipeline)).toEqual(expected);
   const others = files.filter((_, i) => !expected.includes(i));
-  const groups = await Promise.all(
-    others.map(async ({ uri, data }) => logGroup(uri, (await openRowGroups(data!))[0]!)),
-  );
+  const groups = await Promise.all(others.map(async ({ uri, data }) => logGroup(uri, (await openRowGroups(data))[0]!)));
   const options = { groups, startNs: 0n, endNs: 2n ** 62n, limit: 1, direction: 'forward' } as const;
   expect(await searchLogs(parseLogQuery(`{app="a"} ${pipeline}`), options)).toEqual([]);
 });

@@ -4,12 +4,7 @@ import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { type RowLists, rowsByKey } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
-import {
-  type BlockInput,
-  encodePart,
-  openLocalSummary,
-  writeSummary,
-} from '@signaldb/side-files/summary';
+import { type BlockInput, encodePart, openLocalSummary, writeSummary } from '@signaldb/side-files/summary';
 import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
 import { distinct } from '../labels/label-column.ts';
 import { Duplicates } from '../select/duplicates.ts';

@@ -47,7 +47,7 @@ export async function rollUpFileOf(streams: readonly Stream[], { hasSummary = fa
   )[0]!;
   const [data, minMs, maxMs] = [bytesReader(bytes), Number(minTime! / 1_000_000n), Number(maxTime! / 1_000_000n)];
   const sideFile = hasSummary ? bytesReader(await buildLogSummary(data)) : undefined;
-  return { uri: `file ${++stored}`, rows, minMs, maxMs, data, stored: data, sideFile };
+  return { uri: `file ${++stored}`, rows, minMs, maxMs, data, sideFile };
 }
 
 /** Stores several pushes together. They arrived in one millisecond, in the order of their LSNs. */

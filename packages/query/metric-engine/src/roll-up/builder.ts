@@ -15,7 +15,6 @@ export const metricRollUpBuilder: RollUpBuilder = {
     const cache = new Cache({ bytesMax: cacheBytesMax });
     const groups: PointGroup[] = [];
     for (const { uri, data, sideFile } of files.toSorted((a, b) => b.rows - a.rows)) {
-      if (!data) return 'needs rows';
       const rowGroups = await openRowGroups(data, { cache, key: uri });
       const read = (start: number, end: number) =>
         sideFile!.read(Math.min(start, sideFile!.size), Math.min(end, sideFile!.size));

@@ -14,7 +14,7 @@ import { type CallsInfo, mergeCalls } from './format.ts';
 
 const [columnBytesMax, filterBytesMax] = [48 << 20, 32 << 20];
 
-/** Its files need their rows, and have their trace-id filter as side file. */
+/** Its files have their trace-id filter as side file. */
 export const callsBuilder: RollUpBuilder = {
   async build({ files, neighbours, path, ...hours }) {
     const [columns, filters] = [new Cache({ bytesMax: columnBytesMax }), new Cache({ bytesMax: filterBytesMax })];
@@ -50,15 +50,15 @@ function spanFileOf(
     return ranges?.every((range) => range !== undefined) ? ranges : undefined;
   }
   return {
-    ...{ key, times, rows, bytes: data!.size },
+    ...{ key, times, rows, bytes: data.size },
     summary: async () => undefined,
     fingerprints: () => fingerprints().then((all) => all && new Map(all.map((own, i) => [`${key} ${i}`, own]))),
     groups: async () =>
-      (await openRowGroups(data!, { cache: caches.columns, key }))
+      (await openRowGroups(data, { cache: caches.columns, key }))
         .map((group, i) =>
           spanGroup(`${key} ${i}`, group, {
             times,
-            bytes: (data!.size * group.rows) / rows,
+            bytes: (data.size * group.rows) / rows,
             fingerprints: async () => (await fingerprints())?.[i],
             rowsOfTraces: (wanted) => rowsOfTraces(i, wanted),
           }),

@@ -51,7 +51,6 @@ beforeAll(async () => {
       minMs: 0,
       maxMs: 0,
       data: bytesReader(bytes),
-      stored: undefined,
       sideFile: undefined,
     };
     const place = { baseHour: baseHour + hour, hours: [baseHour + hour] };

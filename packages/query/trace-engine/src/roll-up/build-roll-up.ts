@@ -36,10 +36,7 @@ export async function buildRollUp(
 ): Promise<BuildOutcome> {
   const times = { min: BigInt(baseHour) * hourNs, max: BigInt(baseHour + hours.length) * hourNs - 1n };
   const groups: RowGroup[] = [];
-  for (const { data } of files) {
-    if (data === undefined) return 'needs rows';
-    groups.push(...(await openRowGroups(data)));
-  }
+  for (const { data } of files) groups.push(...(await openRowGroups(data)));
   const blocks = blocksOf(groups, limits.blockRowsMax).filter((block) => isWithin(block.times, times));
   if (blocks.length === 0 || rowsOf(blocks) !== rowsOf(files)) return 'declined';
   const pending: ByteReader[] = [];

@@ -92,7 +92,6 @@ async function build(hours: number[], parquets: Uint8Array[], rows: number, bloc
     minMs: 0,
     maxMs: 0,
     data: bytesReader(bytes),
-    stored: undefined,
     sideFile: undefined,
   }));
   const input = { baseHour: baseHour + hours[0]!, hours: hours.map((hour) => baseHour + hour) };

@@ -38,7 +38,7 @@ export interface RollUpSegment {
 export const hoursOfSegment = ({ baseHour, digests }: RollUpSegment): number[] =>
   digests.flatMap((digest, i) => (digest === null ? [] : baseHour + i));
 
-/** A data file that is rolled up. It has its rows, its side file, or both. */
+/** A data file that is rolled up. */
 export interface RollUpFile {
   readonly uri: string;
   readonly rows: number;
@@ -46,9 +46,7 @@ export interface RollUpFile {
   readonly minMs: number;
   readonly maxMs: number;
   /** The Parquet file, whose columns have the table's present names. */
-  readonly data: ByteReader | undefined;
-  /** The same file with its own footer. */
-  readonly stored: ByteReader | undefined;
+  readonly data: ByteReader;
   /** Absent if it is missing, if the file is another engine's, or if a column of the table was renamed or dropped. */
   readonly sideFile: ByteReader | undefined;
 }
@@ -68,8 +66,8 @@ export interface RollUpBuild<File = RollUpFile> {
   readonly path: string;
 }
 
-/** After `needs rows`, the build is repeated with the rows of all files. Declined hours are always read raw. */
-export type BuildOutcome = 'built' | 'needs rows' | 'declined';
+/** Declined hours are always read raw. */
+export type BuildOutcome = 'built' | 'declined';
 
 /** The input for a segment that replaces one or more of the same day. */
 export interface RollUpMerge<File = ByteReader> {

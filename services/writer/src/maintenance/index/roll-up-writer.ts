@@ -57,9 +57,7 @@ export class RollUpWriter implements AsyncDisposable {
   /** Rolls up some hours. Returns false if that is impossible. @param all the table's files */
   async addHours({ hours, digest }: WantedHours, all: readonly SpanFile[]): Promise<boolean> {
     const file = this.#scratch.newPath();
-    const build = (needsRows: boolean) => this.#build(hours, all, file, needsRows);
-    const outcome = await build(this.#kind.needsRows ?? false)
-      .then((first) => (first === 'needs rows' ? build(true) : first))
+    const outcome = await this.#build(hours, all, file, this.#kind.sideFile)
       // A damaged side file mustn't keep its hour raw.
       .catch((error) =>
         error instanceof ParquetError && this.#kind.sideFile ? this.#build(hours, all, file) : Promise.reject(error),
@@ -99,32 +97,29 @@ export class RollUpWriter implements AsyncDisposable {
     return this.#scratch[Symbol.asyncDispose]();
   }
 
-  /** @param needsRows undefined: the side files aren't used */
+  /** @param sideName the side files to use, if any */
   async #build(
     hours: readonly number[],
     all: readonly SpanFile[],
     path: string,
-    needsRows?: boolean,
+    sideName?: string,
   ): Promise<BuildOutcome> {
     const { store, jobs, stopping: signal } = this.#context;
-    const { name: kind, sideFile: sideName, reachMs = 0 } = this.#kind;
+    const { name: kind, reachMs = 0 } = this.#kind;
     const [startMs, endMs] = [hours[0]! * hourMs, (hours.at(-1)! + 1) * hourMs];
     const near = all
       .filter((file) => file.minMs < endMs + reachMs && file.maxMs > startMs - reachMs && rangeOf(file)[1] !== 0)
       .sort((a, b) => a.minMs - b.minMs);
-    const usesSideFiles = sideName !== undefined && needsRows !== undefined && columnRevisionOf(this.#metadata) === '';
+    const usesSideFiles = sideName !== undefined && columnRevisionOf(this.#metadata) === '';
+    await this.#expectRoom(near.map(({ bytes }) => bytes));
     await using scratch = new ScratchFiles(this.#context);
-    const sideFiles = await fetchAll(near, async ({ uri, isOwn }) => {
-      if (!usesSideFiles || !isOwn) return undefined;
+    async function fetchSideFile(uri: string): Promise<string | undefined> {
       const local = scratch.newPath();
-      return ifPresent(store.download(store.keyOf(sideFileOf(uri, sideName)), local, { signal }).then(() => local));
-    });
-    const isRead = (i: number): boolean => needsRows || sideFiles[i] === undefined;
-    await this.#expectRoom(near.map(({ bytes }, i) => (isRead(i) ? bytes : 0)));
-    const fetched = await fetchAll(near, async ({ uri, rows, minMs, maxMs, file }, i): Promise<FetchedFile> => {
-      const opened = isRead(i) ? await openDataFile(await scratch.copyOf(file), this.#metadata, file) : undefined;
-      const data = opened && withTableNames(opened, this.#metadata);
-      return { uri, rows, minMs, maxMs, data, sideFile: sideFiles[i] };
+      return ifPresent(store.download(store.keyOf(sideFileOf(uri, sideName!)), local, { signal }).then(() => local));
+    }
+    const fetched = await fetchAll(near, async ({ uri, rows, minMs, maxMs, file, isOwn }): Promise<FetchedFile> => {
+      const data = withTableNames(await openDataFile(await scratch.copyOf(file), this.#metadata, file), this.#metadata);
+      return { uri, rows, minMs, maxMs, data, sideFile: usesSideFiles && isOwn ? await fetchSideFile(uri) : undefined };
     });
     const { files = [], neighbours = [] } = Object.groupBy(fetched, ({ minMs }) =>
       minMs >= startMs && minMs < endMs ? 'files' : 'neighbours',
@@ -178,11 +173,8 @@ export class RollUpWriter implements AsyncDisposable {
 }
 
 /** After a failure, it waits for the running downloads, so that their files are deleted with the others. */
-async function fetchAll<T>(
-  files: readonly SpanFile[],
-  fetch: (file: SpanFile, index: number) => Promise<T>,
-): Promise<T[]> {
+async function fetchAll<T>(files: readonly SpanFile[], fetch: (file: SpanFile) => Promise<T>): Promise<T[]> {
   const started: Promise<T>[] = [];
-  const start = (file: SpanFile, i: number): Promise<T> => (started[i] = fetch(file, i));
+  const start = (file: SpanFile, i: number): Promise<T> => (started[i] = fetch(file));
   return pMap(files, start, { concurrency: fetchesAtOnce }).finally(() => Promise.allSettled(started));
 }
