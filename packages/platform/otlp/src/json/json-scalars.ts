@@ -3,23 +3,6 @@ import { longIntegerOf } from './long-integers.ts';
 /** Describes an invalid JSON value. A caller that knows its path adds it. */
 export class JsonFault extends Error {}
 
-/** Reads an integer within bounds, given as a JSON number or a decimal string. */
-export function integerOf(json: unknown, min: bigint, max: bigint): bigint {
-  const value = exactInteger(json);
-  if (value === undefined) throw new JsonFault(`${shown(json)} is not an integer`);
-  if (value < min || value > max) throw new JsonFault(`${value} is not between ${min} and ${max}`);
-  return value;
-}
-
-function exactInteger(json: unknown): bigint | undefined {
-  if (typeof json === 'number') return Number.isInteger(json) ? BigInt(json) : undefined;
-  const text = longIntegerOf(json) ?? json;
-  if (typeof text !== 'string') return undefined;
-  if (/^-?\d{1,40}$/.test(text)) return BigInt(text);
-  const value = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/.test(text) ? Number(text) : Number.NaN;
-  return Number.isSafeInteger(value) ? BigInt(value) : undefined;
-}
-
 /** Reads a double, given as a JSON number, as a number in a string, or as "NaN", "Infinity" or "-Infinity". */
 export function numberOf(json: unknown): number {
   if (typeof json === 'number') return json;
@@ -32,14 +15,6 @@ export function numberOf(json: unknown): number {
   throw new JsonFault(`${shown(json)} is not a number`);
 }
 
-/** Reads an enum, given by number or by name. */
-export function enumOf(json: unknown, names: Readonly<Record<string, number>>): bigint {
-  if (typeof json === 'string' && Object.hasOwn(names, json)) return BigInt(names[json]!);
-  if (typeof json === 'string' && !/^-?\d+$/.test(json))
-    throw new JsonFault(`${shown(json)} is not a name of this enum`);
-  return integerOf(json, -0x8000_0000n, 0x7fff_ffffn);
-}
-
 /** Reads bytes in base64, with the standard or the URL alphabet, with or without padding. */
 export function bytesOf(json: unknown): Uint8Array {
   if (typeof json !== 'string' || !/^[A-Za-z0-9+/_-]*={0,2}$/.test(json))
@@ -50,9 +25,8 @@ export function bytesOf(json: unknown): Uint8Array {
 /** 8 or 16 bytes in base64. The unused bits of the last character are zero. */
 const base64Id = /^(?:[\w+/-]{10}[AEIMQUYcgkosw048]=?|[\w+/-]{21}[AQgw](?:==)?)$/;
 
-/** Reads an id in hexadecimal, in upper or lower case, or in base64, which protobuf's own JSON mapping uses. */
-export function idOf(json: unknown): Uint8Array {
-  if (typeof json === 'string' && json.length % 2 === 0 && /^[0-9a-fA-F]*$/.test(json)) return Buffer.from(json, 'hex');
+/** Reads an id in base64, which protobuf's own JSON mapping uses instead of hexadecimal. */
+export function base64IdOf(json: unknown): Uint8Array {
   // A few hexadecimal digits are more likely a shortened id than base64 without padding.
   if (typeof json === 'string' && base64Id.test(json) && !/^[0-9a-fA-F]*$/.test(json))
     return Buffer.from(json, 'base64');

@@ -7,6 +7,23 @@ const isDigit = (code: number): boolean => code >= 0x30 && code <= 0x39;
 const isInNumber = (code: number): boolean =>
   isDigit(code) || code === 0x2b || code === 0x2d || code === 0x2e || code === 0x45 || code === 0x65;
 
+const longDigits = 16;
+const beforeValue = /[[:,\s]/;
+
+/** Whether a JSON text has that many digits at a place where a value may begin. It looks only at every 16th character, and around digits. */
+export function mayHaveLongInteger(json: string): boolean {
+  for (let at = longDigits; at < json.length; at += longDigits) {
+    if (!isDigit(json.charCodeAt(at))) continue;
+    let start = at;
+    while (start > 0 && isDigit(json.charCodeAt(start - 1))) start--;
+    while (at + 1 < json.length && isDigit(json.charCodeAt(at + 1))) at++;
+    if (at + 1 - start < longDigits) continue;
+    const before = json.charAt(json[start - 1] === '-' ? start - 2 : start - 1);
+    if (before !== '"' && beforeValue.test(before)) return true;
+  }
+  return false;
+}
+
 /**
  * Replaces each long integer of a JSON text by `["<digits>"]`. `JSON.parse` could pass the digits of all numbers to a
  * function, but then it takes 30 times as long.

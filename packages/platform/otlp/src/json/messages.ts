@@ -27,7 +27,7 @@ export interface FieldSpec {
   /** Whether its default value differs from its absence. */
   readonly hasPresence?: boolean;
   /** The numbers of an enum's names. */
-  readonly names?: Readonly<Record<string, number>>;
+  readonly names?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface MessageSpec {
@@ -49,7 +49,9 @@ function message(name: string, ...rows: Row[]): MessageSpec {
 
 function extend(spec: MessageSpec, ...rows: Row[]): MessageSpec {
   for (const [number, name, type, options] of rows) {
-    const field = { number, name, type, repeated: false, ...options };
+    // All fields have the same members, which keeps their readers monomorphic.
+    const { repeated = false, hasPresence = false, names } = options ?? {};
+    const field = { number, name, type, repeated, hasPresence, names };
     spec.byName.set(name, field);
     spec.byNumber.set(number, field);
   }

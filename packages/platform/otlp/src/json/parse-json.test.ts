@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { integerOf, numberOf, shown, textOf } from './json-scalars.ts';
+import { int64, integer, readInteger } from './json-integers.ts';
+import { numberOf, shown, textOf } from './json-scalars.ts';
 import { parseJson, parseJsonSequence } from './parse-json.ts';
 
 it.each([
@@ -25,7 +26,8 @@ it('long integers keep all digits, and nothing else changes', () => {
   const body = String.raw`{"text":"a, -1234567890123456789 \\\" :1234567890123456789","n": -1234567890123456789,
     "others":[1.2345678901234567,1e-0000000000000001,1234567890123456.0,"",12]}`;
   const { n, ...rest } = parseJson(Buffer.from(body)) as { n: unknown };
-  expect(integerOf(n, -(2n ** 63n), 0n)).toBe(-1234567890123456789n);
+  readInteger(n, int64);
+  expect((BigInt(integer.hi) << 32n) | BigInt(integer.lo >>> 0)).toBe(-1234567890123456789n);
   expect(numberOf(n)).toBe(-1234567890123456800);
   expect(shown(n)).toBe('-1234567890123456789');
   expect(() => textOf(n)).toThrow('-1234567890123456789 is not a string');
@@ -37,3 +39,8 @@ it.each(['{"a":01234567890123456}', '{1234567890123456:1}', '[1234567890123456 1
   'invalid JSON stays invalid: %s',
   (text) => expect(() => parseJson(Buffer.from(text))).toThrow('the body is not JSON'),
 );
+
+it('finds a long integer at every position', () => {
+  for (let spaces = 0; spaces < 40; spaces++)
+    expect(shown(parseJson(Buffer.from(`${' '.repeat(spaces + 1)}9007199254740993`)))).toBe('9007199254740993');
+});

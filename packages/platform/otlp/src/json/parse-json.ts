@@ -1,7 +1,5 @@
 import { OtlpDecodeError } from '../errors.ts';
-import { keepLongIntegers, textEnd } from './long-integers.ts';
-
-const LONG_NUMBER = /[[:,\s]-?\d{16}/;
+import { keepLongIntegers, mayHaveLongInteger, textEnd } from './long-integers.ts';
 
 /**
  * A few bytes of JSON may become an object that takes a hundred bytes. Without this limit, one request of 60 MB could
@@ -48,7 +46,7 @@ function textOf(body: Uint8Array): string {
 
 function parseText(text: string, what: string): unknown {
   try {
-    return JSON.parse(LONG_NUMBER.test(text) ? keepLongIntegers(text) : text);
+    return JSON.parse(mayHaveLongInteger(text) ? keepLongIntegers(text) : text);
   } catch (error) {
     throw new OtlpDecodeError(`${what} is not JSON: ${(error as Error).message}`);
   }

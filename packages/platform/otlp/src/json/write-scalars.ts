@@ -1,5 +1,6 @@
 import type { WireWriter } from '../wire/writer.ts';
-import { booleanOf, bytesOf, enumOf, idOf, integerOf, JsonFault, numberOf, shown, textOf } from './json-scalars.ts';
+import { int32, int64, integer, readEnum, readInteger, uint32, uint64 } from './json-integers.ts';
+import { base64IdOf, booleanOf, bytesOf, JsonFault, numberOf, shown, textOf } from './json-scalars.ts';
 import type { FieldSpec, ScalarType } from './messages.ts';
 
 /** A field without messages. */
@@ -13,7 +14,7 @@ export type Path = (string | number)[];
 /** Writes all values of a field. @throws JsonFault, after it has added the invalid value's position to `path` */
 export function writeScalars(out: WireWriter, field: ScalarField, json: unknown, path: Path): void {
   if (!field.repeated) {
-    writeTagged(out, field, json);
+    writeScalar(out, field, json, true);
     return;
   }
   const values = arrayOf(json);
@@ -21,15 +22,10 @@ export function writeScalars(out: WireWriter, field: ScalarField, json: unknown,
   const start = isPacked ? out.open(field.number) : 0;
   for (let i = 0; i < values.length; i++) {
     path.push(i);
-    (isPacked ? writeScalar : writeTagged)(out, field, values[i]);
+    writeScalar(out, field, values[i], !isPacked);
     path.pop();
   }
   if (isPacked) out.close(start);
-}
-
-function writeTagged(out: WireWriter, field: ScalarField, json: unknown): void {
-  out.tag(field.number, wireTypes[field.type]);
-  writeScalar(out, field, json);
 }
 
 /** The value of a repeated field. @throws JsonFault */
@@ -38,57 +34,52 @@ export function arrayOf(json: unknown): readonly unknown[] {
   throw new JsonFault(`${shown(json)} is not an array`);
 }
 
-/** The wire type of each scalar type. */
-export const wireTypes: Record<ScalarType, number> = {
-  string: 2,
-  bytes: 2,
-  id: 2,
-  bool: 0,
-  enum: 0,
-  uint32: 0,
-  sint32: 0,
-  int64: 0,
-  uint64: 0,
-  double: 1,
-  fixed64: 1,
-  sfixed64: 1,
-  fixed32: 5,
-};
-
-const INT32: readonly [bigint, bigint] = [-(2n ** 31n), 2n ** 31n - 1n];
-const UINT32: readonly [bigint, bigint] = [0n, 2n ** 32n - 1n];
-const INT64: readonly [bigint, bigint] = [-(2n ** 63n), 2n ** 63n - 1n];
-const UINT64: readonly [bigint, bigint] = [0n, 2n ** 64n - 1n];
-
-function writeScalar(out: WireWriter, field: ScalarField, json: unknown): void {
-  scalarWriters[field.type](out, json, field);
+function writeScalar(out: WireWriter, field: ScalarField, json: unknown, isTagged: boolean): void {
+  if (isTagged) out.tag(field.number, wireTypeOf(field.type));
+  switch (field.type) {
+    case 'string':
+      out.utf8(textOf(json));
+      break;
+    case 'id':
+      if (typeof json !== 'string' || !out.hex(json)) writeBlob(out, base64IdOf(json));
+      break;
+    case 'bytes':
+      writeBlob(out, bytesOf(json));
+      break;
+    case 'bool':
+      out.varint32(booleanOf(json) ? 1 : 0);
+      break;
+    case 'double':
+      out.double(numberOf(json));
+      break;
+    case 'fixed64':
+    case 'sfixed64':
+      readInteger(json, field.type === 'fixed64' ? uint64 : int64);
+      out.fixed64(integer.lo, integer.hi);
+      break;
+    case 'fixed32':
+      readInteger(json, uint32);
+      out.fixed32(integer.lo);
+      break;
+    case 'sint32':
+      readInteger(json, int32);
+      out.varint32((integer.lo << 1) ^ (integer.lo >> 31));
+      break;
+    case 'enum':
+      readEnum(json, field.names);
+      out.varint64(integer.lo, integer.hi);
+      break;
+    default:
+      readInteger(json, field.type === 'int64' ? int64 : field.type === 'uint32' ? uint32 : uint64);
+      out.varint64(integer.lo, integer.hi);
+  }
 }
 
-const scalarWriters: Record<ScalarType, (out: WireWriter, json: unknown, field: FieldSpec) => void> = {
-  string: (out, json) => out.utf8(textOf(json)),
-  bytes: (out, json) => writeBlob(out, bytesOf(json)),
-  id: (out, json) => writeBlob(out, idOf(json)),
-  bool: (out, json) => out.varint32(booleanOf(json) ? 1 : 0),
-  double: (out, json) => out.double(numberOf(json)),
-  enum: (out, json, field) => writeInteger(out, enumOf(json, field.names ?? {}), 'varint64'),
-  uint32: (out, json) => writeInteger(out, integerOf(json, ...UINT32), 'varint64'),
-  fixed32: (out, json) => out.fixed32(Number(integerOf(json, ...UINT32)) | 0),
-  sint32: (out, json) => {
-    const value = Number(integerOf(json, ...INT32));
-    out.varint32((value << 1) ^ (value >> 31));
-  },
-  int64: (out, json) => writeInteger(out, integerOf(json, ...INT64), 'varint64'),
-  uint64: (out, json) => writeInteger(out, integerOf(json, ...UINT64), 'varint64'),
-  fixed64: (out, json) => writeInteger(out, integerOf(json, ...UINT64), 'fixed64'),
-  sfixed64: (out, json) => writeInteger(out, integerOf(json, ...INT64), 'fixed64'),
-};
-
-/** Splits an integer into its halves without creating further BigInts. */
-const halves = new DataView(new ArrayBuffer(8));
-
-function writeInteger(out: WireWriter, value: bigint, as: 'varint64' | 'fixed64'): void {
-  halves.setBigInt64(0, value);
-  out[as](halves.getInt32(4), halves.getInt32(0));
+/** The wire type of a scalar type. */
+export function wireTypeOf(type: ScalarType): number {
+  if (type === 'string' || type === 'id' || type === 'bytes') return 2;
+  if (type === 'double' || type === 'fixed64' || type === 'sfixed64') return 1;
+  return type === 'fixed32' ? 5 : 0;
 }
 
 function writeBlob(out: WireWriter, bytes: Uint8Array): void {

@@ -59,7 +59,8 @@ export interface ConvertedRequest {
 
 /** Converts one or several requests in JSON to one request in protobuf. @throws OtlpDecodeError */
 export function convertJsonRequest(request: MessageSpec, body: Uint8Array): ConvertedRequest {
-  const out = new WireWriter();
+  // Protobuf is usually less than half as large as its JSON.
+  const out = new WireWriter(body.length >> 1);
   let [ignored, foreign]: (string | undefined)[] = [];
   let place = '';
 

@@ -3,7 +3,7 @@
 import { WireError } from '../errors.ts';
 import type { FieldSpec, MessageSpec } from '../json/messages.ts';
 import { pathAt } from '../json/path.ts';
-import { wireTypes } from '../json/write-scalars.ts';
+import { wireTypeOf } from '../json/write-scalars.ts';
 import { WireReader } from '../wire/reader.ts';
 import { validUtf8 } from '../wire/utf8.ts';
 import { isContainer, otherSignals } from './structure.ts';
@@ -92,7 +92,7 @@ function compare(request: MessageSpec, bytes: Uint8Array, checked: 'containers' 
 }
 
 function hasWireType({ type, repeated }: FieldSpec, wireType: number): boolean {
-  return typeof type === 'string' ? wireType === wireTypes[type] || (repeated && wireType === 2) : wireType === 2;
+  return typeof type === 'string' ? wireType === wireTypeOf(type) || (repeated && wireType === 2) : wireType === 2;
 }
 
 function isPlausible({ type }: FieldSpec, content: Uint8Array): boolean {

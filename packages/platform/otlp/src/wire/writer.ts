@@ -1,13 +1,22 @@
-import { writeVarint } from '@signaldb/codecs';
+import { copyBytes, writeVarint } from '@signaldb/codecs';
 
 const BYTES_MIN = 256;
 /** A loop copies a string of this length faster than two native calls. */
 const shortTextMax = 48;
 
+const hexDigits = Int8Array.from({ length: 128 }, (_, code) =>
+  '0123456789abcdef'.indexOf(String.fromCharCode(code).toLowerCase()),
+);
+
+/** The value of a hexadecimal digit, or -1. */
+const hexDigitOf = (code: number): number => (code < 128 ? hexDigits[code]! : -1);
+
 /** Writes protobuf. Nested messages are written in place, and their length is inserted afterwards. */
 export class WireWriter {
   #bytes: Uint8Array<ArrayBuffer>;
   #view: DataView;
+  /** The length of `#bytes`. With that of a typed array, the engine would calculate with doubles. */
+  #capacity: number;
   #buffer: Buffer | undefined;
   length = 0;
 
@@ -15,6 +24,7 @@ export class WireWriter {
   constructor(expectedBytes = BYTES_MIN) {
     this.#bytes = new Uint8Array(expectedBytes);
     this.#view = new DataView(this.#bytes.buffer);
+    this.#capacity = expectedBytes;
   }
 
   /** The written bytes without a copy. Valid until the next write. */
@@ -37,9 +47,12 @@ export class WireWriter {
   }
 
   #reserve(bytes: number): void {
-    const needed = this.length + bytes;
-    if (needed <= this.#bytes.length) return;
-    const next = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
+    if (this.length + bytes > this.#capacity) this.#grow(this.length + bytes);
+  }
+
+  #grow(needed: number): void {
+    this.#capacity = Math.max(needed, this.#capacity * 2);
+    const next = new Uint8Array(this.#capacity);
     next.set(this.#bytes.subarray(0, this.length));
     this.#bytes = next;
     this.#view = new DataView(next.buffer);
@@ -52,7 +65,8 @@ export class WireWriter {
   /** An unsigned 32-bit number. */
   varint32(value: number): void {
     this.#reserve(5);
-    this.length = writeVarint(this.#bytes, this.length, value >>> 0);
+    if (value >>> 7 === 0) this.#bytes[this.length++] = value;
+    else this.length = writeVarint(this.#bytes, this.length, value >>> 0);
   }
 
   /** Writes 64 bits, given as two halves. */
@@ -123,6 +137,25 @@ export class WireWriter {
     return true;
   }
 
+  /** Writes the length of the bytes that hexadecimal digits stand for, and these. Returns false, and writes nothing, for other text. */
+  hex(text: string): boolean {
+    if (text.length % 2 !== 0) return false;
+    const start = this.length;
+    this.varint32(text.length >> 1);
+    this.#reserve(text.length >> 1);
+    const bytes = this.#bytes;
+    let at = this.length;
+    // A negative byte has an invalid digit.
+    let all = 0;
+    for (let i = 0; i < text.length; i += 2) {
+      const byte = (hexDigitOf(text.charCodeAt(i)) << 4) | hexDigitOf(text.charCodeAt(i + 1));
+      bytes[at++] = byte;
+      all |= byte;
+    }
+    this.length = all < 0 ? start : at;
+    return all >= 0;
+  }
+
   #asBuffer(): Buffer {
     if (this.#buffer?.length !== this.#bytes.length) this.#buffer = Buffer.from(this.#bytes.buffer);
     return this.#buffer;
@@ -157,6 +190,30 @@ export class WireWriter {
     this.length += end - start;
   }
 
+  /** As `range`, and faster, for a caller that keeps a view of the bytes. */
+  viewRange(field: number, view: DataView, start: number, end: number): void {
+    this.tag(field, 2);
+    this.varint32(end - start);
+    this.#reserve(end - start);
+    copyBytes(view, start, end, this.#view, this.length);
+    this.length += end - start;
+  }
+
+  /** As `viewRange`, for the bytes that hexadecimal digits stand for. */
+  hexRange(field: number, digits: DataView, start: number, end: number): void {
+    const size = (end - start) >> 1;
+    this.tag(field, 2);
+    this.varint32(size);
+    this.#reserve(size);
+    const view = this.#view;
+    const at = this.length;
+    for (let i = 0; i < size; i++) {
+      const pair = digits.getUint16(start + 2 * i);
+      view.setUint8(at + i, (hexDigitOf(pair >> 8) << 4) | hexDigitOf(pair & 0xff));
+    }
+    this.length += size;
+  }
+
   /** Begins a nested message. Pass the result to `close` to end it. */
   open(field: number): number {
     this.tag(field, 2);
@@ -166,10 +223,11 @@ export class WireWriter {
 
   close(start: number): void {
     const size = this.length - start;
-    if (size < 0x80) {
-      this.#bytes[start - 1] = size;
-      return;
-    }
+    if (size < 0x80) this.#bytes[start - 1] = size;
+    else this.#insertLength(start, size);
+  }
+
+  #insertLength(start: number, size: number): void {
     let extra = 0;
     for (let rest = size >>> 7; rest > 0; rest >>>= 7) extra++;
     this.#reserve(extra);
