@@ -1100,6 +1100,9 @@ importers:
 
   packages/storage/columns:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../parquet
@@ -1538,6 +1541,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../packages/platform/hash
       '@signaldb/http-writes':
         specifier: workspace:*
         version: link:../../packages/ingest/http-writes

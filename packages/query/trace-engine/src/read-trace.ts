@@ -1,12 +1,4 @@
-import {
-  bytesInBatch,
-  type Column,
-  columnOf,
-  gatherColumn,
-  type RowGroup,
-  type RowRange,
-  toRecordBatch,
-} from '@signaldb/columns';
+import { bytesInBatch, type Column, gatherColumn, joinRows, type RowGroup, type RowRange } from '@signaldb/columns';
 import { taskOf } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
 import type { SpanGroup } from './run/span-group.ts';
@@ -35,6 +27,8 @@ export interface TraceRows {
 /** Rows of a group that may contain spans of the trace. */
 interface Piece extends RowRange {
   readonly rows: RowGroup;
+  /** The share of the group's rows that are in any piece. */
+  readonly share: number;
 }
 
 /** The greatest number of rows in a piece. */
@@ -43,7 +37,10 @@ const pieceRowsMax = 8192;
 /** Pieces are read at the same time until they have this many rows together. */
 const rowsAtOnce = 32_768;
 
-/** Reads the spans of a trace. Beside the result, few of them are in memory at any time. */
+/** If the trace has less than this share of a group's rows, they are copied, so that the group's columns can be freed. */
+const sharedShareMin = 1 / 8;
+
+/** Reads the spans of a trace. The memory that this takes is proportional to the result. */
 export async function readTrace({
   groups,
   traceId,
@@ -59,9 +56,9 @@ export async function readTrace({
     for (const part of await Promise.all(nextOf(pieces).map(readPiece))) {
       if (part === undefined || isCut) continue;
       const fitting = firstRows(part, bytesLeft);
-      isCut = fitting.rows < part.rows;
-      bytesLeft -= bytesOfPart(fitting);
-      if (fitting.rows > 0) parts.push(fitting);
+      isCut = fitting !== part;
+      bytesLeft -= fitting.bytes;
+      if (fitting.rows.length > 0) parts.push(fitting);
     }
     await task.pause();
   }
@@ -78,25 +75,24 @@ export async function readTrace({
   async function piecesOf(group: SpanGroup): Promise<Piece[]> {
     const { rows } = group;
     const within = group.traceRows ?? (await findTrace(group));
+    const share = (within.to - within.from) / rows.rows;
     const found: Piece[] = [];
     for (let { from, to } = within; from < to; from += pieceRowsMax)
-      found.push({ rows, from, to: Math.min(to, from + pieceRowsMax) });
+      found.push({ rows, share, from, to: Math.min(to, from + pieceRowsMax) });
     return found;
   }
 
   /** Reads the trace's rows from a piece, by start time. They are adjacent in files, so only few pages are needed. */
-  async function readPiece({ rows, from, to }: Piece): Promise<Part | undefined> {
+  async function readPiece({ rows, from, to, share }: Piece): Promise<Part | undefined> {
     const read = await rows.readRows([...rows.leaves.keys()], from, to, signal);
     const found = rowsWith(read.get('trace_id'), traceId);
     if (found.length === 0) return undefined;
-    const own = sortedBy(startsOf(read.get('start_time')!), found);
-    const columns = new Map<string, Column>();
-    for (const [path, column] of read) {
-      if (column.lists.length === 0 && own.every((row) => column.codes[row] === 0)) continue;
-      const gathered = gatherColumn([{ column, rows: own }])!;
-      if (hasValue(gathered)) columns.set(path, gathered);
-    }
-    return { rows: own.length, columns };
+    const order = orderByStart([{ columns: read, rows: found }]);
+    const part = partOf(
+      read,
+      Uint32Array.from(order, (i) => found[i]!),
+    );
+    return (share * found.length) / (to - from) < sharedShareMin ? copyOf(part) : part;
   }
 
   async function findTrace({ rows }: SpanGroup): Promise<RowRange> {
@@ -120,53 +116,67 @@ function rowsWith(column: Column | undefined, text: string): Uint32Array {
   if (column?.values.kind !== 'text') return new Uint32Array(0);
   const { bytes, starts, ends } = column.values;
   const wanted = Buffer.from(text);
-  const rows: number[] = [];
+  const { codes } = column;
+  const rows = new Uint32Array(codes.length);
   // Rows with the same value are usually adjacent, so each value is compared about once.
-  let [last, isWanted] = [0, false];
-  column.codes.forEach((code, row) => {
-    if (code !== last) isWanted = code !== 0 && wanted.equals(bytes.subarray(starts[code], ends[code]));
+  let [count, last, isWanted] = [0, 0, false];
+  for (let row = 0; row < codes.length; row++) {
+    const code = codes[row]!;
+    if (code !== last) isWanted = code !== 0 && wanted.compare(bytes, starts[code], ends[code]) === 0;
     last = code;
-    if (isWanted) rows.push(row);
-  });
-  return Uint32Array.from(rows);
+    if (isWanted) rows[count++] = row;
+  }
+  return rows.subarray(0, count);
 }
 
-/** Lists that are absent look like empty ones, so a list has a value if it has an element. */
-const hasValue = ({ codes, lists }: Column): boolean =>
-  lists.length > 0 ? codes.length > 0 : codes.some((code) => code !== 0);
-
-/** Rows of a trace by start time. Columns without a value are left out. */
+/** Rows of a trace by start time. Columns without a value in these rows are left out. */
 interface Part {
-  readonly rows: number;
+  readonly rows: Uint32Array;
   readonly columns: ReadonlyMap<string, Column>;
+  /** Their memory in a batch. */
+  readonly bytes: number;
 }
 
-const bytesOfPart = ({ columns }: Part): number =>
-  [...columns.values()].reduce((sum, column) => sum + bytesInBatch(column), 0);
+function partOf(all: Part['columns'], rows: Uint32Array): Part {
+  const columns = new Map<string, Column>();
+  let bytes = 0;
+  for (const [path, column] of all) {
+    const own = bytesInBatch(column, rows);
+    if (own > 0) columns.set(path, column);
+    bytes += own;
+  }
+  return { rows, columns, bytes };
+}
+
+function copyOf({ rows, columns, bytes }: Part): Part {
+  const copies = new Map(Array.from(columns, ([path, column]) => [path, gatherColumn([{ column, rows }])!]));
+  return { rows: rows.map((_, i) => i), columns: copies, bytes };
+}
 
 /** The part, or only its first rows if it doesn't fit into `bytesMax`. */
 function firstRows(part: Part, bytesMax: number): Part {
   let fitting = part;
-  while (fitting.rows > 0 && bytesOfPart(fitting) > bytesMax) {
-    const rows = allRows(fitting.rows >> 1);
-    const columns = [...fitting.columns].map(([path, column]) => [path, gatherColumn([{ column, rows }])!] as const);
-    fitting = { rows: rows.length, columns: new Map(columns.filter(([, column]) => hasValue(column))) };
-  }
+  while (fitting.rows.length > 0 && fitting.bytes > bytesMax)
+    fitting = partOf(fitting.columns, fitting.rows.subarray(0, fitting.rows.length >> 1));
   return fitting;
 }
 
-const allRows = (rows: number): Uint32Array => new Uint32Array(rows).map((_, row) => row);
-
-function startsOf({ values, codes }: Column): (row: number) => bigint {
-  if (values.kind !== 'long') throw new TypeError('start times have to be 64-bit integers');
-  return (row) => values.longs[codes[row]!]!;
+/** Numbers the rows of all parts, and sorts these numbers. The sort of an array merges runs that are sorted already. */
+function orderByStart(parts: readonly Omit<Part, 'bytes'>[]): number[] {
+  const count = parts.reduce((sum, { rows }) => sum + rows.length, 0);
+  const [highs, lows] = [new Int32Array(count), new Uint32Array(count)];
+  const order: number[] = [];
+  for (const { columns, rows } of parts) {
+    const { values, codes } = columns.get('start_time')!;
+    if (values.kind !== 'long') throw new TypeError('start times have to be 64-bit integers');
+    for (let i = 0; i < rows.length; i++) {
+      lows[order.length] = values.words[2 * codes[rows[i]!]!]!;
+      highs[order.length] = values.words[2 * codes[rows[i]!]! + 1]!;
+      order.push(order.length);
+    }
+  }
+  return order.sort((a, b) => Math.sign(highs[a]! - highs[b]! || lows[a]! - lows[b]!) | 0);
 }
-
-const sortedBy = (startOf: (row: number) => bigint, rows: Uint32Array): Uint32Array =>
-  rows.sort((a, b) => {
-    const [x, y] = [startOf(a), startOf(b)];
-    return x < y ? -1 : x > y ? 1 : a - b;
-  });
 
 /** Whether the columns that two parts have in common have values of the same types. */
 const haveSameTypes = (a: Part, b: Part): boolean =>
@@ -175,44 +185,14 @@ const haveSameTypes = (a: Part, b: Part): boolean =>
     return other === undefined || columnTypeOf(other) === columnTypeOf(column);
   });
 
-/** Takes a step for each column, because a large trace would hold up all other work. */
-function* joinParts(parts: readonly Part[]): Generator<void, RecordBatch> {
-  const [first, ...others] = parts as [Part, ...Part[]];
-  if (others.length === 0) return toRecordBatch(first.columns, first.rows);
-  const joined = new Map<string, Column>();
-  for (const path of new Set(parts.flatMap(({ columns }) => [...columns.keys()]))) {
-    const model = parts.map(({ columns }) => columns.get(path)).find((column) => column !== undefined)!;
-    const own = parts.map((part) => ({
-      column: part.columns.get(path) ?? emptyColumn(part, path, model),
-      rows: allRows(part.rows),
-    }));
-    joined.set(path, gatherColumn(own)!);
-    yield;
-  }
-  const rows = sortedBy(startsOf(joined.get('start_time')!), allRows(parts.reduce((sum, part) => sum + part.rows, 0)));
-  for (const [path, column] of joined) {
-    yield;
-    joined.set(path, gatherColumn([{ column, rows }])!);
-  }
-  yield;
-  return toRecordBatch(joined, rows.length);
-}
-
-/**
- * A column without values, for a part that lacks a column of other parts. All fields of a struct have the same lists,
- * so its lists are copied from a neighbouring column.
- */
-function emptyColumn({ columns, rows }: Part, path: string, model: Column): Column {
-  const names = path.split('\0');
-  let lists: readonly Uint32Array[] = [];
-  for (const [other, { lists: own, listDepths = [] }] of columns) {
-    const different = other.split('\0').findIndex((name, i) => name !== names[i]);
-    const shared = own.filter((_, level) => listDepths[level]! <= different);
-    if (shared.length > lists.length) lists = shared;
-  }
-  const all = [...lists];
-  while (all.length < model.lists.length) all.push(new Uint32Array((all.at(-1)?.at(-1) ?? rows) + 1));
-  const length = all.at(-1)?.at(-1) ?? rows;
-  const { values, listDepths } = model;
-  return { ...columnOf(values, new Uint32Array(length)), lists: all, ...(listDepths && { listDepths }) };
+function joinParts(parts: readonly Part[]): Generator<void, RecordBatch> {
+  const order = orderByStart(parts);
+  const places = new Uint32Array(order.length);
+  for (let place = 0; place < order.length; place++) places[order[place]!] = place;
+  let end = 0;
+  const placed = parts.map((part) => {
+    end += part.rows.length;
+    return { ...part, places: places.subarray(end - part.rows.length, end) };
+  });
+  return joinRows(placed);
 }

@@ -3,8 +3,8 @@ import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { batchOf } from '@signaldb/parquet/testing/batches';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
 import { Dictionary, Int8, Int64, IntervalDayTime, Utf8 } from 'apache-arrow';
-import { pathOf, rowGroupOfBatch, toRecordBatch } from './index.ts';
-import { plainRows } from './testing/plain-rows.ts';
+import { pathOf, rowGroupOfBatch } from './index.ts';
+import { plainRows, toRecordBatch } from './testing/plain-rows.ts';
 
 const text = (value: string) => ({ stringValue: value });
 

@@ -32,7 +32,7 @@ export function gatherColumn(parts: readonly ColumnPart[]): Column | undefined {
   };
 }
 
-interface TakenRows {
+export interface TakenRows {
   readonly column: Column | undefined;
   /** The offsets of the lists in the selected rows, starting at 0. */
   readonly lists: readonly Uint32Array[];
@@ -40,7 +40,8 @@ interface TakenRows {
   readonly elements: Uint32Array;
 }
 
-function takeRows(column: Column | undefined, rows: Uint32Array, levels: number): TakenRows {
+/** Finds the elements of some rows. */
+export function takeRows(column: Column | undefined, rows: Uint32Array, levels: number): TakenRows {
   if (column === undefined) {
     const lists = Array.from({ length: levels }, (_, level) => new Uint32Array(level === 0 ? rows.length + 1 : 1));
     return { column, lists, elements: levels === 0 ? rows : new Uint32Array(0) };

@@ -8,7 +8,7 @@ export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
 export { type ConvertNumbers, NumberReader } from './number-reader.ts';
 export { type OpenOptions, openRowGroups, openSingleRowGroups, uncached } from './parquet-row-groups.ts';
 export { coalescingReader } from './read-ranges.ts';
-export { bytesInBatch, toRecordBatch } from './record-batch.ts';
+export { bytesInBatch, joinRows } from './record-batch.ts';
 export { RemainingRows, type RowRange } from './remaining-rows.ts';
 export { SomeRows } from './some-rows.ts';
 export { type CodedRows, visitCodes } from './visit-codes.ts';

@@ -3,8 +3,8 @@ import { bytesReader, columnsOfIceberg, concatFiles, ParquetError, readConcatPar
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { Cache } from '@signaldb/runtime/cache';
 import { Field, Float64, Int64, List, Utf8 } from 'apache-arrow';
-import { openRowGroups, toRecordBatch } from './index.ts';
-import { plain } from './testing/plain-rows.ts';
+import { openRowGroups } from './index.ts';
+import { plain, toRecordBatch } from './testing/plain-rows.ts';
 
 const rows = Array.from({ length: 20_000 }, (_, i) => i);
 const values = {

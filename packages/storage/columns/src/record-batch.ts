@@ -1,3 +1,5 @@
+// Makes one Arrow batch of rows from several sources. Each value is copied once, straight to its place in the batch.
+import { copyBytes } from '@signaldb/codecs';
 import {
   Bool,
   type Data,
@@ -12,137 +14,235 @@ import {
   Struct,
   Utf8,
 } from 'apache-arrow';
-import type { Column, Columns, Values } from './column.ts';
+import type { Codes, Column, Columns, Values } from './column.ts';
+import { takeRows } from './gather.ts';
 
-/** A leaf of the batch that is being built. */
-interface Part {
-  readonly names: readonly string[];
-  readonly column: Column;
-  /** For each list around the leaf, the number of names that lead to it. */
-  readonly listDepths: readonly number[];
+/** Row `rows[i]` of a source becomes row `places[i]` of the batch. The same holds for the elements of lists. */
+interface Moves {
+  readonly rows: Uint32Array;
+  readonly places: Uint32Array;
 }
 
-/** Some rows of leaves whose first names are equal, or some elements of a list that contains them. */
-interface Span {
-  readonly parts: readonly Part[];
+/** Some rows of columns, and their places in a batch. */
+export interface PlacedRows extends Moves {
+  readonly columns: Columns;
+}
+
+/** A leaf of the batch that is being built. */
+interface Leaf {
+  readonly names: readonly string[];
+  /** For each list around the leaf, the number of names that lead to it. */
+  readonly listDepths: readonly number[];
+  /** By source. */
+  readonly columns: readonly (Column | undefined)[];
+}
+
+/** The rows of leaves whose first names are equal, or the elements of a list that contains them. */
+interface Branch {
+  readonly leaves: readonly Leaf[];
   /** The number of equal names. */
   readonly depth: number;
   /** The number of lists around these elements. */
   readonly level: number;
-  readonly from: number;
-  readonly to: number;
+  readonly length: number;
+  /** By source. */
+  readonly moves: readonly Moves[];
 }
 
 /**
- * Builds an Arrow batch from columns with the same rows, and restores lists and structs. Text becomes Utf8; the other
- * kinds become Int64, Float64 and Bool. Lists without elements become null, structs never do.
+ * Builds an Arrow batch, with a step for each column, and restores lists and structs. Each place must be used once, and
+ * columns with the same path must have the same type. A column is null in the rows of a source that lacks it. Text
+ * becomes Utf8; the other kinds become Int64, Float64 and Bool. Lists without elements become null, structs never do.
  */
-export function toRecordBatch(columns: Columns, rows: number): RecordBatch {
-  const parts = [...columns].map(([path, column]): Part => {
-    const names = path.split('\0');
-    const listDepths = column.listDepths ?? column.lists.map((_, level) => Math.min(level + 1, names.length));
-    return { names, column, listDepths };
+export function* joinRows(sources: readonly PlacedRows[]): Generator<void, RecordBatch> {
+  const leaves = Array.from(new Set(sources.flatMap(({ columns }) => [...columns.keys()])), (path): Leaf => {
+    const [names, columns] = [path.split('\0'), sources.map((source) => source.columns.get(path))];
+    const { lists, listDepths } = columns.find((column) => column !== undefined)!;
+    return { names, columns, listDepths: listDepths ?? lists.map((_, level) => Math.min(level + 1, names.length)) };
   });
-  const data = structOf({ parts, depth: 0, level: 0, from: 0, to: rows });
+  const length = sources.reduce((sum, { rows }) => sum + rows.length, 0);
+  const data = yield* structOf({ leaves, depth: 0, level: 0, length, moves: sources });
   return new RecordBatch(new Schema(data.type.children), data);
 }
 
-/** The memory that a column takes in such a batch, apart from the bits that mark nulls. */
-export function bytesInBatch({ length, lists, values, codes }: Column): number {
+/**
+ * The memory that some rows of a column take in such a batch, apart from the bits that mark nulls. 0 if they have no
+ * value. Lists that are absent look like empty ones, so a list has a value if it has an element.
+ */
+export function bytesInBatch(column: Column, rows: Uint32Array): number {
+  const { lists, elements } = takeRows(column, rows, column.lists.length);
+  if (elements.length === 0 || (lists.length === 0 && !hasValue(column.codes, elements))) return 0;
+  const { values } = column;
   const offsetBytes = lists.reduce((sum, { byteLength }) => sum + byteLength, 0);
-  if (values.kind === 'bool') return offsetBytes + (length >> 3);
-  if (values.kind !== 'text') return offsetBytes + 8 * length;
-  const { starts, ends } = values;
-  let textBytes = 4 * length;
-  for (let i = 0; i < codes.length; i++) textBytes += ends[codes[i]!]! - starts[codes[i]!]!;
-  return offsetBytes + textBytes;
+  if (values.kind === 'bool') return offsetBytes + ((elements.length + 7) >> 3);
+  if (values.kind !== 'text') return offsetBytes + 8 * elements.length;
+  return offsetBytes + 4 * elements.length + bytesOfTexts(values, column.codes, elements);
 }
 
-function dataOf(span: Span): Data {
-  const [{ names, column, listDepths }] = span.parts as [Part];
-  if (listDepths[span.level] === span.depth) return listOf(span, column.lists[span.level]!);
-  return names.length > span.depth ? structOf(span) : leafOf(column, span.from, span.to);
+function hasValue(codes: Codes, rows: Uint32Array): boolean {
+  for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== 0) return true;
+  return false;
 }
 
-function structOf(span: Span): Data<Struct> {
-  const { parts, depth, from, to } = span;
-  const members = Map.groupBy(parts, ({ names }) => names[depth]!);
-  const children = [...members.values()].map((own) => dataOf({ ...span, parts: own, depth: depth + 1 }));
+type ValuesOf<Kind> = Extract<Values, { kind: Kind }>;
+
+function bytesOfTexts({ starts, ends }: ValuesOf<'text'>, codes: Codes, rows: Uint32Array): number {
+  let bytes = 0;
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code !== 0) bytes += ends[code]! - starts[code]!;
+  }
+  return bytes;
+}
+
+function* dataOf(branch: Branch): Generator<void, Data> {
+  const [leaf] = branch.leaves as [Leaf];
+  if (leaf.listDepths[branch.level] === branch.depth) return yield* listOf(branch);
+  if (leaf.names.length > branch.depth) return yield* structOf(branch);
+  yield;
+  return leafOf(leaf, branch);
+}
+
+function* structOf(branch: Branch): Generator<void, Data<Struct>> {
+  const { leaves, depth, length } = branch;
+  const members = Map.groupBy(leaves, ({ names }) => names[depth]!);
+  const children: Data[] = [];
+  for (const own of members.values()) children.push(yield* dataOf({ ...branch, leaves: own, depth: depth + 1 }));
   const type = new Struct([...members.keys()].map((name, i) => new Field<DataType>(name, children[i]!.type, true)));
-  return makeData({ type, length: to - from, nullCount: 0, children });
+  return makeData({ type, length, nullCount: 0, children });
 }
 
-function listOf(span: Span, offsets: Uint32Array): Data {
-  const { from, to, level } = span;
-  const first = offsets[from]!;
-  const child = dataOf({ ...span, level: level + 1, from: first, to: offsets[to]! });
-  const valueOffsets = Int32Array.from(offsets.subarray(from, to + 1), (offset) => offset - first);
+const noMoves: Moves = { rows: new Uint32Array(0), places: new Uint32Array(0) };
+
+function* listOf(branch: Branch): Generator<void, Data> {
+  const { leaves, level, length, moves } = branch;
+  // All leaves within a list have the same offsets.
+  const lists = moves.map((_, i) => leaves.find(({ columns }) => columns[i])?.columns[i]?.lists[level]);
+  const [valueOffsets, validity] = [new Int32Array(length + 1), new Bits(length)];
+  for (const [i, offsets] of lists.entries()) if (offsets) sizeLists(offsets, moves[i]!, valueOffsets, validity);
+  const elements = addUp(valueOffsets);
+  const own = lists.map((offsets, i) => (offsets ? movesOfElements(offsets, moves[i]!, valueOffsets) : noMoves));
+  const child = yield* dataOf({ ...branch, level: level + 1, length: elements, moves: own });
   const type = new List(new Field('element', child.type, true));
-  return makeData({
-    type,
-    length: to - from,
-    ...nulls(to - from, (i) => valueOffsets[i] === valueOffsets[i + 1]),
-    valueOffsets,
-    child,
-  });
+  return makeData({ type, length, ...validity.asNulls(), valueOffsets, child });
 }
 
-function leafOf({ values, isIdentity, codes }: Column, from: number, to: number): Data {
-  const length = to - from;
-  const numbers = isIdentity ? new Uint32Array(length).map((_, i) => from + i + 1) : codes.subarray(from, to);
-  const common = { length, ...nulls(length, (i) => numbers[i] === 0) };
-  switch (values.kind) {
-    case 'text':
-      return makeData({ type: new Utf8(), ...common, ...gatherText(values, numbers) });
-    case 'long':
-      return makeData({
-        type: new Int64(),
-        ...common,
-        data: new BigInt64Array(length).map((_, i) => values.longs[numbers[i]!]!),
-      });
-    case 'double':
-      return makeData({
-        type: new Float64(),
-        ...common,
-        data: new Float64Array(length).map((_, i) => values.doubles[numbers[i]!]!),
-      });
-    default:
-      return makeData({ type: new Bool(), ...common, data: bitmap(length, (i) => numbers[i] === 2) });
+function sizeLists(offsets: Uint32Array, { rows, places }: Moves, sizes: Int32Array, validity: Bits): void {
+  for (let i = 0; i < rows.length; i++) {
+    const size = offsets[rows[i]! + 1]! - offsets[rows[i]!]!;
+    if (size === 0) continue;
+    sizes[places[i]! + 1] = size;
+    validity.set(places[i]!);
   }
 }
 
-function gatherText(
-  { bytes, starts, ends }: Extract<Values, { kind: 'text' }>,
-  numbers: ArrayLike<number>,
-): { valueOffsets: Int32Array; data: Uint8Array } {
-  const valueOffsets = new Int32Array(numbers.length + 1);
-  for (let i = 0; i < numbers.length; i++) {
-    const code = numbers[i]!;
-    valueOffsets[i + 1] = valueOffsets[i]! + (code === 0 ? 0 : ends[code]! - starts[code]!);
-  }
-  const data = Buffer.allocUnsafe(valueOffsets[numbers.length]!);
-  for (let i = 0; i < numbers.length; i++) {
-    const start = starts[numbers[i]!]!;
-    const [to, end] = [valueOffsets[i]!, valueOffsets[i + 1]!];
-    // A call of `copy` costs as much as a loop over about this many bytes.
-    if (end - to > 64) bytes.copy(data, to, start, start + end - to);
-    else for (let k = 0; k < end - to; k++) data[to + k] = bytes[start + k]!;
-  }
-  return { valueOffsets, data };
+/** Turns sizes, which begin at index 1, into offsets. Returns their sum. */
+function addUp(sizes: Int32Array): number {
+  let sum = 0;
+  for (let i = 1; i < sizes.length; i++) sizes[i] = sum += sizes[i]!;
+  return sum;
 }
 
-function nulls(length: number, isNull: (i: number) => boolean): { nullCount: number; nullBitmap?: Uint8Array } {
-  let nullCount = 0;
-  const nullBitmap = bitmap(length, (i) => {
-    if (!isNull(i)) return true;
-    nullCount++;
-    return false;
-  });
-  return nullCount === 0 ? { nullCount } : { nullCount, nullBitmap };
+function movesOfElements(offsets: Uint32Array, { rows, places }: Moves, newOffsets: Int32Array): Moves {
+  let count = 0;
+  for (let i = 0; i < rows.length; i++) count += offsets[rows[i]! + 1]! - offsets[rows[i]!]!;
+  const moves = { rows: new Uint32Array(count), places: new Uint32Array(count) };
+  for (let i = 0, at = 0; at < count; i++)
+    for (let from = offsets[rows[i]!]!, to = newOffsets[places[i]!]!; from < offsets[rows[i]! + 1]!; at++) {
+      moves.rows[at] = from++;
+      moves.places[at] = to++;
+    }
+  return moves;
 }
 
-function bitmap(length: number, isSet: (i: number) => boolean): Uint8Array {
-  const bits = new Uint8Array((length + 7) >> 3);
-  for (let i = 0; i < length; i++) if (isSet(i)) bits[i >> 3]! |= 1 << (i & 7);
-  return bits;
+/** A source's part of a leaf. */
+interface Copy<Kind> extends Moves {
+  readonly values: ValuesOf<Kind>;
+  readonly codes: Codes;
+}
+
+function leafOf({ columns }: Leaf, { length, moves }: Branch): Data {
+  const copies = columns.flatMap((column, i) =>
+    column ? { rows: moves[i]!.rows, places: moves[i]!.places, values: column.values, codes: column.codes } : [],
+  );
+  const validity = new Bits(length);
+  const { kind } = copies[0]!.values;
+  if (kind === 'text') {
+    const valueOffsets = new Int32Array(length + 1);
+    for (const copy of copies) sizeTexts(copy as Copy<'text'>, valueOffsets, validity);
+    const data = Buffer.allocUnsafe(addUp(valueOffsets));
+    for (const copy of copies) copyTexts(copy as Copy<'text'>, valueOffsets, viewOf(data));
+    return makeData({ type: new Utf8(), length, ...validity.asNulls(), valueOffsets, data });
+  }
+  if (kind === 'bool') {
+    const truths = new Bits(length);
+    for (const copy of copies) copyBooleans(copy, truths, validity);
+    return makeData({ type: new Bool(), length, ...validity.asNulls(), data: truths.bytes });
+  }
+  const words = new Int32Array(2 * length);
+  for (const copy of copies) copyNumbers(copy as Copy<'long' | 'double'>, words, validity);
+  return kind === 'long'
+    ? makeData({ type: new Int64(), length, ...validity.asNulls(), data: new BigInt64Array(words.buffer) })
+    : makeData({ type: new Float64(), length, ...validity.asNulls(), data: new Float64Array(words.buffer) });
+}
+
+const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
+
+function sizeTexts({ values, codes, rows, places }: Copy<'text'>, sizes: Int32Array, validity: Bits): void {
+  const { starts, ends } = values;
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code === 0) continue;
+    sizes[places[i]! + 1] = ends[code]! - starts[code]!;
+    validity.set(places[i]!);
+  }
+}
+
+function copyTexts({ values, codes, rows, places }: Copy<'text'>, offsets: Int32Array, to: DataView): void {
+  const { starts, ends } = values;
+  const from = viewOf(values.bytes);
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code !== 0) copyBytes(from, starts[code]!, ends[code]!, to, offsets[places[i]!]!);
+  }
+}
+
+function copyBooleans({ codes, rows, places }: Copy<Values['kind']>, truths: Bits, validity: Bits): void {
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code !== 0) validity.set(places[i]!);
+    if (code === 2) truths.set(places[i]!);
+  }
+}
+
+function copyNumbers({ values, codes, rows, places }: Copy<'long' | 'double'>, to: Int32Array, validity: Bits): void {
+  const numbers = values.kind === 'long' ? values.words : values.doubles;
+  const words = new Int32Array(numbers.buffer, numbers.byteOffset, numbers.byteLength / 4);
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    if (code === 0) continue;
+    to[2 * places[i]!] = words[2 * code]!;
+    to[2 * places[i]! + 1] = words[2 * code + 1]!;
+    validity.set(places[i]!);
+  }
+}
+
+/** A bitmap whose bits are set at most once. */
+class Bits {
+  readonly bytes: Uint8Array;
+  #unset: number;
+
+  constructor(length: number) {
+    this.bytes = new Uint8Array((length + 7) >> 3);
+    this.#unset = length;
+  }
+
+  set(bit: number): void {
+    this.bytes[bit >> 3]! |= 1 << (bit & 7);
+    this.#unset--;
+  }
+
+  asNulls(): { nullCount: number; nullBitmap?: Uint8Array } {
+    return this.#unset === 0 ? { nullCount: 0 } : { nullCount: this.#unset, nullBitmap: this.bytes };
+  }
 }

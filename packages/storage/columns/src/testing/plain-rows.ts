@@ -1,6 +1,15 @@
-import type { Vector } from 'apache-arrow';
-import type { RowGroup } from '../column.ts';
-import { toRecordBatch } from '../record-batch.ts';
+import type { RecordBatch, Vector } from 'apache-arrow';
+import type { Columns, RowGroup } from '../column.ts';
+import { joinRows } from '../record-batch.ts';
+
+/** All rows of some columns as a batch. */
+export function toRecordBatch(columns: Columns, length: number): RecordBatch {
+  const rows = Uint32Array.from({ length }, (_, row) => row);
+  for (const steps = joinRows([{ columns, rows, places: rows }]); ;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
 
 /** All rows of a row group as plain objects with the columns `names`. */
 export async function plainRows(group: RowGroup, names: readonly string[]): Promise<unknown[][]> {
