@@ -1,18 +1,23 @@
-// Chooses the spans of a trace that a tool shows. The others are never decoded beyond their ids and times.
+// Chooses the spans of a trace that a tool shows. Of the others, only the columns of ids, times and statuses are read.
 import { type OtlpTrace, selfMsOf } from '@signaldb/console/analysis';
-import { itemsOf } from '@signaldb/otlp-rows';
+import { cellsOf, itemsOf } from '@signaldb/otlp-rows';
+import type { RecordBatch } from 'apache-arrow';
 import { outlineOf } from '../tempo/span-outline.ts';
-import { type EncodedTrace, otlpJson } from '../tempo/trace-by-id.ts';
+import { otlpJson } from '../tempo/trace-by-id.ts';
+import { countOf, encodeTrace, IdNumbers, type TraceSpans } from '../tempo/trace-spans.ts';
 
 interface Node {
-  readonly id: string;
-  readonly parentId: string;
+  /** Its number in the trace. */
+  readonly span: number;
+  /** Numbers that stand for the ids. */
+  readonly id: number;
+  readonly parentId: number;
   readonly isError: boolean;
   readonly offsetMs: number;
   readonly durationMs: number;
   selfMs: number;
   depth: number;
-  parent?: Node;
+  parent: Node | undefined;
 }
 
 export interface NotableSpans {
@@ -23,71 +28,164 @@ export interface NotableSpans {
   readonly total: number;
 }
 
-function* nodesOf(trace: EncodedTrace): Generator<void, Node[]> {
-  const nodes: Node[] = [];
-  let baseNs = 0n;
-  for (const scope of trace.flatMap(({ scopes }) => scopes))
-    for (const span of itemsOf(scope)) {
-      const { spanId = '', parentSpanId = '', startTimeUnixNano, endTimeUnixNano, status } = outlineOf(span);
-      const endNs = BigInt(endTimeUnixNano ?? 0);
-      const startNs = BigInt(startTimeUnixNano ?? 0) || endNs;
-      baseNs ||= startNs;
-      const offsetMs = startNs === 0n ? 0 : Number(startNs - baseNs) / 1e6;
-      const durationMs = Math.max(0, Number(endNs - startNs) / 1e6);
-      const isError = status?.code === 2;
-      nodes.push({ id: spanId, parentId: parentSpanId, isError, offsetMs, durationMs, selfMs: durationMs, depth: -1 });
-      if (nodes.length % 256 === 0) yield;
+const errorCode = 2;
+const nodesPerStep = 2048;
+
+/** Calls `read` with each value of a column of integers, as two halves. It is skipped for nulls. */
+function readIntegers(
+  batches: readonly RecordBatch[],
+  column: string,
+  read: (span: number, lo: number, hi: number) => void,
+): void {
+  let first = 0;
+  for (const batch of batches) {
+    const [cells, rows] = [cellsOf(batch, column), batch.numRows];
+    for (let row = 0; cells && row < rows; row++) {
+      if (cells.isNull(row)) continue;
+      cells.integer(row);
+      read(first + row, cells.lo, cells.hi);
     }
-  return nodes;
+    first += rows;
+  }
 }
 
-/** Sets each span's parent, depth and self time. A cycle begins at its earliest span. */
-function* link(byStart: readonly Node[]): Generator<void, void> {
-  const ids = new Set(byStart.map(({ id }) => id));
+/** In nanoseconds. Offsets count from the first start that was read, which keeps them exact. */
+function timesOf(batches: readonly RecordBatch[]): Record<'offsets' | 'durations', Float64Array> {
+  const offsets = new Float64Array(countOf(batches));
+  const durations = new Float64Array(offsets.length);
+  readIntegers(batches, 'duration_ns', (span, lo, hi) => (durations[span] = hi * 2 ** 32 + (lo >>> 0)));
+  let base: { readonly lo: number; readonly hi: number } | undefined;
+  readIntegers(batches, 'start_time', (span, lo, hi) => {
+    // A span without a start is shown at its end, which its duration then is.
+    if ((lo | hi) === 0) [lo, hi, durations[span]] = [durations[span]! % 2 ** 32, durations[span]! / 2 ** 32, 0];
+    if ((lo | hi) === 0) return;
+    base ??= { lo: lo >>> 0, hi: hi >>> 0 };
+    offsets[span] = ((hi >>> 0) - base.hi) * 2 ** 32 + ((lo >>> 0) - base.lo);
+  });
+  return { offsets, durations };
+}
+
+/** Returns the nodes by their start, the number of each span's id, and a number above those of all ids. */
+function* nodesOf({ batches, shown }: TraceSpans): Generator<void, [byStart: Node[], ids: Uint32Array, end: number]> {
+  const numbers = new IdNumbers(batches);
+  const [ids, parentIds] = [yield* numbers.of('span_id'), yield* numbers.of('parent_span_id')];
+  const { offsets, durations } = timesOf(batches);
+  const errors = new Uint8Array(ids.length);
+  readIntegers(batches, 'status_code', (span, code) => (errors[span] = Number(code === errorCode)));
   yield;
-  const children = Map.groupBy(byStart, ({ parentId }) => parentId);
-  for (const root of [...byStart.filter(({ parentId }) => !parentId || !ids.has(parentId)), ...byStart]) {
-    if (root.depth >= 0) continue;
-    root.depth = 0;
-    const pending = [root];
-    for (const [count, node] of pending.entries()) {
-      const own = children.get(node.id)?.filter(({ depth }) => depth < 0) ?? [];
-      children.delete(node.id);
-      node.selfMs = selfMsOf(node, own);
-      for (const child of own) pending.push(Object.assign(child, { parent: node, depth: node.depth + 1 }));
-      if (count % 1024 === 0) yield;
+  const nodes = Array.from(shown, (span): Node => {
+    const durationMs = Math.max(0, durations[span]! / 1e6);
+    return {
+      span,
+      id: ids[span]!,
+      parentId: parentIds[span]!,
+      isError: errors[span] === 1,
+      offsetMs: offsets[span]! / 1e6,
+      durationMs,
+      selfMs: durationMs,
+      depth: -1,
+      parent: undefined,
+    };
+  });
+  yield;
+  return [nodes.sort((a, b) => a.offsetMs - b.offsetMs), ids, numbers.end];
+}
+
+/** By the number of an id: the spans that name it as their parent, until they are placed. */
+type Children = (Node[] | undefined)[];
+
+function familiesOf(byStart: readonly Node[], idsEnd: number): [roots: Node[], children: Children] {
+  const isPresent = new Uint8Array(idsEnd);
+  for (const { id } of byStart) if (id > 0) isPresent[id] = 1;
+  const [roots, children]: [Node[], Children] = [[], Array(idsEnd).fill(undefined)];
+  for (const node of byStart) {
+    const siblings = isPresent[node.parentId] ? children[node.parentId] : roots;
+    if (siblings) siblings.push(node);
+    else children[node.parentId] = [node];
+  }
+  return [roots, children];
+}
+
+/** Places the children of some of the pending spans, which become pending in turn. */
+function placeChildren(pending: Node[], children: Children): void {
+  for (let left = nodesPerStep; left > 0 && pending.length > 0; left--) {
+    const node = pending.pop()!;
+    const own = children[node.id]?.filter(({ depth }) => depth < 0);
+    if (!own) continue;
+    children[node.id] = undefined;
+    node.selfMs = selfMsOf(node, own);
+    for (let i = own.length - 1; i >= 0; i--) {
+      const child = own[i]!;
+      child.parent = node;
+      child.depth = node.depth + 1;
+      pending.push(child);
     }
   }
+}
+
+/** Sets each span's parent, depth and self time, in the order of the tree. A cycle begins at its earliest span. */
+function* link(byStart: readonly Node[], idsEnd: number): Generator<void, void> {
+  const [roots, children] = familiesOf(byStart, idsEnd);
+  function* place(pending: Node[]): Generator<void, void> {
+    for (const root of pending) root.depth = 0;
+    while (pending.length > 0) yield placeChildren(pending, children);
+  }
+  yield* place(roots.reverse());
+  for (const node of byStart.filter(({ depth }) => depth < 0)) if (node.depth < 0) yield* place([node]);
+}
+
+/** The `count` nodes with the most self time, the earlier one first among equals. */
+function slowestOf(byStart: readonly Node[], count: number): Node[] {
+  const slowest: Node[] = [];
+  for (const node of byStart) {
+    if (slowest.length === count && node.selfMs <= slowest[count - 1]!.selfMs) continue;
+    slowest.splice(slowest.findLastIndex(({ selfMs }) => selfMs >= node.selfMs) + 1, 0, node);
+    if (slowest.length > count) slowest.pop();
+  }
+  return slowest;
+}
+
+/** The number of the first span with an id, or -1. */
+function spanWith(batches: readonly RecordBatch[], id: string): number {
+  let first = 0;
+  for (const batch of batches) {
+    const row = batch.getChild('span_id')?.indexOf(id) ?? -1;
+    if (row >= 0) return first + row;
+    first += batch.numRows;
+  }
+  return -1;
 }
 
 /** The root, the span `wantedId`, the deepest failed spans, and then those with the most self time. */
-export function* notableSpans(trace: EncodedTrace, spansMax: number, wantedId?: string): Generator<void, NotableSpans> {
-  const nodes = yield* nodesOf(trace);
-  const byStart = nodes.toSorted((a, b) => a.offsetMs - b.offsetMs);
-  yield* link(byStart);
+export function* notableSpans(trace: TraceSpans, spansMax: number, wantedId?: string): Generator<void, NotableSpans> {
+  const [byStart, ids, idsEnd] = yield* nodesOf(trace);
+  yield* link(byStart, idsEnd);
   const failed = byStart.filter(({ isError }) => isError).sort((a, b) => b.depth - a.depth);
   yield;
-  const slowest = byStart.toSorted((a, b) => b.selfMs - a.selfMs).slice(0, spansMax);
-  const first = [byStart.find(({ depth }) => depth === 0), byStart.find(({ id }) => id === wantedId)];
-  const ranked = new Set([...first, ...failed.slice(0, spansMax / 2), ...slowest].filter((node) => node !== undefined));
-  const shown = new Set([...ranked].slice(0, spansMax));
-  const last = nodes.reduce((a, b) => (b.offsetMs + b.durationMs > a.offsetMs + a.durationMs ? b : a));
+  const wanted = wantedId && ids[spanWith(trace.batches, wantedId)];
+  const first = [byStart.find(({ depth }) => depth === 0), byStart.find(({ id }) => id === wanted)];
+  const ranked = new Set([...first, ...failed.slice(0, spansMax / 2), ...slowestOf(byStart, spansMax)]);
+  const shown = new Set([...ranked].filter((node) => node !== undefined).slice(0, spansMax));
+  const last = byStart.reduce((a, b) => (b.offsetMs + b.durationMs > a.offsetMs + a.durationMs ? b : a));
   const kept = new Set<Node>();
   for (let node of [...shown, byStart[0], last]) for (; node && !kept.has(node); node = node.parent) kept.add(node);
 
+  const nodes = [...kept].sort((a, b) => a.span - b.span);
   const selfMs = new Map<object, number>();
   const resourceSpans: object[] = [];
-  let place = 0;
-  for (const { header, scopes } of trace) {
+  const encoded = yield* encodeTrace({ ...trace, shown: Uint32Array.from(nodes, ({ span }) => span) });
+  for (const { header, scopes } of encoded) {
     const spans: object[] = [];
-    for (const scope of scopes)
+    for (const scope of scopes) {
+      let item = 0;
       for (const span of itemsOf(scope)) {
-        const node = nodes[place++]!;
-        if (kept.has(node)) spans.push(shown.has(node) ? otlpJson.span(span) : outlineOf(span));
+        const node = nodes[scope.places[item++]!]!;
+        spans.push(shown.has(node) ? otlpJson.span(span) : outlineOf(span));
         if (shown.has(node)) selfMs.set(spans.at(-1)!, node.selfMs);
-        if (place % 1024 === 0) yield;
+        if (item % 256 === 0) yield;
       }
-    if (spans.length > 0) resourceSpans.push({ ...otlpJson.resource(header), scopeSpans: [{ spans }] });
+    }
+    resourceSpans.push({ ...otlpJson.resource(header), scopeSpans: [{ spans }] });
   }
-  return { trace: { resourceSpans }, selfMs, total: nodes.length };
+  return { trace: { resourceSpans }, selfMs, total: byStart.length };
 }

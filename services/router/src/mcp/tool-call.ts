@@ -66,9 +66,9 @@ export class ToolCall implements Source {
   ): Promise<(NotableSpans & { readonly message: string }) | undefined> {
     const { reply, signal, options } = this.#context;
     const [call, { task }] = [new QueryCall(options, { ...callerOf(reply), signal }), workOf(reply)];
-    const { trace, outcome } = await findTrace(call, task, { traceId });
-    if (trace.length === 0) return void requireComplete(outcome);
-    return task.run(notableSpans(trace, spansMax, spanId), (found) => ({
+    const { spans, outcome } = await findTrace(call, task, { traceId });
+    if (spans.shown.length === 0) return void requireComplete(outcome);
+    return task.run(notableSpans(spans, spansMax, spanId), (found) => ({
       ...found,
       message: missingOf(call, outcome),
     }));

@@ -2,7 +2,9 @@ import { expect, it } from '@jest/globals';
 import { requests, toJson } from '@signaldb/otlp';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { Task } from '@signaldb/runtime/scheduler';
-import { encodeTrace, otlpJson, traceBytes, traceJson } from './trace-by-id.ts';
+import { resolveRepeatedIds } from './repeated-spans.ts';
+import { otlpJson, traceBytes, traceJson } from './trace-by-id.ts';
+import { encodeTrace } from './trace-spans.ts';
 
 const id = (digit: string) => digit.padStart(16, '0');
 const attribute = (key: string) => ({ key, value: { stringValue: key } });
@@ -19,7 +21,8 @@ async function shown(...lists: object[][]): Promise<string[]> {
     appender.commit(1);
     return appender.seal()[0]!.batch;
   });
-  const trace = await new Task(['queries', '']).run(encodeTrace(batches), (encoded) => encoded);
+  const task = new Task(['queries', '']);
+  const trace = await task.run(await task.run(resolveRepeatedIds(batches), encodeTrace), (encoded) => encoded);
   const resourceSpans = JSON.parse([...traceJson(trace, otlpJson, JSON.stringify)].join(''));
   expect(toJson(requests.traces, Buffer.concat(traceBytes(trace)))).toEqual({ resourceSpans });
   const [{ scopeSpans }] = resourceSpans as [{ scopeSpans: [{ spans: Record<string, string>[] }] }];

@@ -1,57 +1,54 @@
 // Spans of a trace that have the same id. A retry can store a span twice. Zipkin's clients and Envoy give a server span
 // the id of its client span.
 import { hash } from 'node:crypto';
-import { type JsonObject, type JsonValue, messages, toJson, WireWriter, writeJson } from '@signaldb/otlp';
-import { itemsOf, type ResourceItems } from '@signaldb/otlp-rows';
-import type { RecordBatch } from 'apache-arrow';
+import { type JsonValue, messages, toJson } from '@signaldb/otlp';
+import { itemsOf } from '@signaldb/otlp-rows';
+import { RecordBatch, Utf8, vectorFromArray } from 'apache-arrow';
 import { outlineOf, type SpanOutline } from './span-outline.ts';
+import { encodeTrace, IdNumbers, type TraceSpans } from './trace-spans.ts';
 
 const [serverKind, clientKind] = [2, 3];
 
-/** Whether two rows of a trace have the same span id. */
-export function* hasRepeatedIds(batches: readonly RecordBatch[]): Generator<void, boolean> {
-  const seen = new Set<unknown>();
-  for (const batch of batches)
-    for (const id of batch.getChild('span_id') ?? []) {
-      if (seen.has(id)) return true;
-      if (seen.add(id).size % 1024 === 0) yield;
-    }
-  return false;
-}
-
 /**
- * Changes a trace, so that it can be shown as a tree. Identical spans are kept once. A server span with the id of a
+ * Makes the rows of a trace fit to be shown as a tree. Identical spans are shown once. A server span with the id of a
  * client span gets an unused id, and comes between the client span and its children. Other spans stay as they are.
  */
-export function* resolveRepeatedIds(trace: readonly ResourceItems[]): Generator<void, void> {
+export function* resolveRepeatedIds(batches: readonly RecordBatch[]): Generator<void, TraceSpans> {
+  const numbers = new IdNumbers(batches);
+  const ids = yield* numbers.of('span_id');
+  const counts = new Uint32Array(numbers.end);
+  const all = new Uint32Array(ids.length);
+  let repeats = 0;
+  for (let span = 0; span < ids.length; span++) {
+    all[span] = span;
+    if (counts[ids[span]!]!++ > 0) repeats++;
+  }
+  if (repeats === 0) return { batches, shown: all };
+  const isRepeated = (span: number): boolean => counts[ids[span]!]! > 1;
+  const distinct = yield* distinctSpans({ batches, shown: all.filter(isRepeated) });
+  return {
+    batches: yield* separateServerSpans(batches, distinct),
+    shown: all.filter((span) => !isRepeated(span) || distinct.has(span)),
+  };
+}
+
+/** The outline of the first of each set of identical spans, by its number. */
+function* distinctSpans(spans: TraceSpans): Generator<void, Map<number, SpanOutline>> {
   const seen = new Set<string>();
-  const outlines: (SpanOutline | undefined)[] = [];
-  for (const { header, scopes } of trace)
+  const outlines = new Map<number, SpanOutline>();
+  for (const { header, scopes } of yield* encodeTrace(spans))
     for (const scope of scopes) {
       const origin = textOf([toJson(messages.resourceSpans, header), toJson(messages.scopeSpans, scope.header)]);
+      let item = 0;
       for (const span of itemsOf(scope)) {
+        const number = spans.shown[scope.places[item++]!]!;
         const key = hash('sha256', origin + textOf(toJson(messages.span, span)), 'binary');
-        outlines.push(seen.has(key) ? undefined : outlineOf(span));
+        if (!seen.has(key)) outlines.set(number, outlineOf(span));
         seen.add(key);
         yield;
       }
     }
-  const newIdsOf = separateServerSpans(outlines.filter((outline) => outline !== undefined));
-  let place = 0;
-  for (const scope of trace.flatMap(({ scopes }) => scopes)) {
-    const out = new WireWriter();
-    for (const span of itemsOf(scope)) {
-      const outline = outlines[place++];
-      if (!outline) continue;
-      const ids = newIdsOf(outline);
-      const start = out.open(2);
-      if (ids) writeJson(out, messages.span, { ...toJson(messages.span, span), ...ids });
-      else out.raw(span);
-      out.close(start);
-      yield;
-    }
-    scope.items = out.written;
-  }
+  return outlines;
 }
 
 /** A text that is equal for equal messages. The order of attributes depends on how they were stored, so it doesn't count. */
@@ -60,24 +57,48 @@ const textOf = (message: JsonValue): string =>
     name === 'attributes' ? (value as JsonValue[]).map((attribute) => JSON.stringify(attribute)).sort() : value,
   );
 
-/** Returns a function that tells the ids of a span that change. */
-function separateServerSpans(spans: readonly SpanOutline[]): (span: SpanOutline) => JsonObject | undefined {
-  const clientIds = new Set(spans.filter(({ kind }) => kind === clientKind).map(({ spanId }) => spanId));
-  const servers = spans
-    .filter(({ kind, spanId }) => kind === serverKind && clientIds.has(spanId))
-    .sort((a, b) => Number(BigInt(a.startTimeUnixNano ?? 0) - BigInt(b.startTimeUnixNano ?? 0)));
-  const ids = unusedIds(new Set(spans.flatMap(({ spanId, parentSpanId }) => [spanId, parentSpanId])));
-  const newIds = new Map(servers.map((server) => [server, ids.next().value]));
+/** Returns the batches with the changed ids. `repeated` has the spans whose ids may be those of both kinds. */
+function* separateServerSpans(
+  batches: readonly RecordBatch[],
+  repeated: ReadonlyMap<number, SpanOutline>,
+): Generator<void, readonly RecordBatch[]> {
+  const clientIds = new Set(repeated.values().flatMap(({ kind, spanId }) => (kind === clientKind ? [spanId] : [])));
+  const servers = [...repeated]
+    .filter(([, { kind, spanId }]) => kind === serverKind && clientIds.has(spanId))
+    .sort(([, a], [, b]) => Number(BigInt(a.startTimeUnixNano ?? 0) - BigInt(b.startTimeUnixNano ?? 0)));
+  if (servers.length === 0) return batches;
+  const ids = yield* idsIn(batches, 'span_id');
+  const parentIds = yield* idsIn(batches, 'parent_span_id');
+  const unused = unusedIds(new Set([...ids, ...parentIds]));
+  const newIds = new Map(servers.map(([span]) => [span, unused.next().value]));
   // If a call reached several servers, the first one gets the children.
-  const parents = new Map(servers.toReversed().map((server) => [server.spanId, newIds.get(server)!]));
-  return (span) => {
-    const [newId, parent] = [newIds.get(span), parents.get(span.parentSpanId)];
-    if (newId !== undefined) return { spanId: newId, parentSpanId: span.spanId ?? '' };
-    return parent !== undefined && span.parentSpanId !== span.spanId ? { parentSpanId: parent } : undefined;
-  };
+  const parents = new Map(servers.toReversed().map(([span]) => [ids[span], newIds.get(span)!]));
+  for (const [span, id] of ids.entries()) {
+    const parentId = parentIds[span]!;
+    if (newIds.has(span)) [ids[span], parentIds[span]] = [newIds.get(span)!, id];
+    else if (parentId !== id) parentIds[span] = parents.get(parentId) ?? parentId;
+  }
+  yield;
+  return batches.map((batch) => {
+    const names = batch.schema.fields.map(({ name }) => name);
+    const columnOf = (all: Id[]) => vectorFromArray(all.splice(0, batch.numRows), new Utf8()).data[0]!;
+    const own = Object.fromEntries(names.map((name, i) => [name, batch.data.children[i]!]));
+    return batch.numRows === 0
+      ? batch
+      : new RecordBatch({ ...own, span_id: columnOf(ids), parent_span_id: columnOf(parentIds) });
+  });
 }
 
-function* unusedIds(used: ReadonlySet<string | undefined>): Generator<string, never> {
+type Id = string | null;
+
+function* idsIn(batches: readonly RecordBatch[], column: string): Generator<void, Id[]> {
+  const ids: Id[] = [];
+  for (const batch of batches)
+    for (const id of batch.getChild(column) ?? Array(batch.numRows)) if (ids.push(id || null) % 1024 === 0) yield;
+  return ids;
+}
+
+function* unusedIds(used: ReadonlySet<Id>): Generator<string, never> {
   for (let number = 1; ; number++) {
     const id = number.toString(16).padStart(16, '0');
     if (!used.has(id)) yield id;

@@ -1,6 +1,6 @@
 // A trace in the forms of Tempo's API. Only one span at a time exists as objects.
 import { type JsonObject, messages, toJson, WireWriter } from '@signaldb/otlp';
-import { itemsOf, type ResourceItems, spansByOrigin } from '@signaldb/otlp-rows';
+import { itemsOf } from '@signaldb/otlp-rows';
 import { InstrumentationScope } from '@signaldb/proto/opentelemetry/proto/common/v1/common';
 import { Resource } from '@signaldb/proto/opentelemetry/proto/resource/v1/resource';
 import { ResourceSpans, ScopeSpans, Span } from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
@@ -9,17 +9,8 @@ import type { Task } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryCall } from '../query-call.ts';
 import type { SpanTimes } from './params.ts';
-import { hasRepeatedIds, resolveRepeatedIds } from './repeated-spans.ts';
-
-/** The spans of a trace in protobuf, by resource and scope. */
-export type EncodedTrace = readonly ResourceItems[];
-
-/** Converts the rows of a trace, in steps. */
-export function* encodeTrace(batches: readonly RecordBatch[]): Generator<void, EncodedTrace> {
-  const trace = yield* spansByOrigin(batches);
-  if (yield* hasRepeatedIds(batches)) yield* resolveRepeatedIds(trace);
-  return trace;
-}
+import { resolveRepeatedIds } from './repeated-spans.ts';
+import type { EncodedTrace, TraceSpans } from './trace-spans.ts';
 
 function rowsOfSpan(batch: RecordBatch, spanId: string): RecordBatch[] {
   const row = batch.getChild('span_id')?.indexOf(spanId) ?? -1;
@@ -32,14 +23,12 @@ export async function findTrace(
   task: Task,
   wanted: { readonly traceId: string } & Partial<SpanTimes>,
   spanId?: string,
-): Promise<{ readonly trace: EncodedTrace; readonly outcome: QueryOutcome }> {
+): Promise<{ readonly spans: TraceSpans; readonly outcome: QueryOutcome }> {
   const bytesMax = call.config.traceBytesMax;
   const { batches, outcome } = await call.runForEach((tenant) => ({ kind: 'trace', tenant, ...wanted, bytesMax }));
   await task.begin();
-  return task.run(encodeTrace(spanId ? batches.flatMap((batch) => rowsOfSpan(batch, spanId)) : batches), (trace) => ({
-    trace,
-    outcome,
-  }));
+  const rows = spanId ? batches.flatMap((batch) => rowsOfSpan(batch, spanId)) : batches;
+  return task.run(resolveRepeatedIds(rows), (spans) => ({ spans, outcome }));
 }
 
 export const tooLarge = ({ config }: QueryCall): string =>

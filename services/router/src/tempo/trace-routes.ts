@@ -9,7 +9,6 @@ import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { timeRange, traceId } from './params.ts';
 import { sendJson, sendProtobuf, tempoText, wantsProtobuf, wantsTempoJson } from './responses.ts';
 import {
-  type EncodedTrace,
   fieldParts,
   findTrace,
   missingOf,
@@ -19,6 +18,7 @@ import {
   traceBytes,
   traceJson,
 } from './trace-by-id.ts';
+import { type EncodedTrace, encodeTrace } from './trace-spans.ts';
 
 function* jsonOf(request: FastifyRequest, before: string, trace: EncodedTrace, after: string): Generator<string> {
   yield before;
@@ -32,7 +32,9 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
     const call = new QueryCall(options, callerOf(reply));
     const spanId = one(queryOf(request), 'spanId')?.toLowerCase().padStart(16, '0');
     const wanted = { traceId: traceId((request.params as { id: string }).id), ...timeRange(queryOf(request)) };
-    return { call, ...(await findTrace(call, workOf(reply).task, wanted, spanId)) };
+    const { task } = workOf(reply);
+    const { spans, outcome } = await findTrace(call, task, wanted, spanId);
+    return task.run(encodeTrace(spans), (trace) => ({ call, trace, outcome }));
   }
   const advice = 'raise the setting, or use /api/v2/traces, which returns the first spans';
 

@@ -3,31 +3,41 @@ import { type RecordBatch, Type } from 'apache-arrow';
 import { type Cells, cellsOf, type Source } from './cells.ts';
 import { all, type FieldWriter, messageField, noField, repeatedField } from './fields.ts';
 
-const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
 /** Writes all attributes of a scope as a repeated field: those in separate columns and those in the overflow. */
 export function attributesField(batch: RecordBatch, scope: string, field: number): FieldWriter {
   const prefix = `${scope}.`;
-  const writers = batch.schema.fields
-    .filter(({ name }) => name.startsWith(prefix))
-    .map(({ name }) => columnAttribute(name.slice(prefix.length), cellsOf(batch, name), field));
-  if (scope === 'resource') writers.push(columnAttribute('service.name', cellsOf(batch, 'service_name'), field));
-  return all(...writers, attributeList(batch, `${scope}_overflow`, field));
+  const keysAndNames = batch.schema.fields.flatMap(({ name }) =>
+    name.startsWith(prefix) ? [[name.slice(prefix.length), name] as const] : [],
+  );
+  if (scope === 'resource') keysAndNames.push(['service.name', 'service_name']);
+  const columns = keysAndNames.flatMap(([key, name]): AttributeColumn | [] => {
+    const cells = cellsOf(batch, name);
+    if (!cells || cells.isAllNull) return [];
+    const { buffer, byteOffset, length } = Buffer.from(key);
+    return { cells, key: new DataView(buffer, byteOffset, length), keyBytes: length };
+  });
+  const writeColumns: FieldWriter = (out, row) => {
+    for (let i = 0; i < columns.length; i++)
+      if (!columns[i]!.cells.isNull(row)) writeAttribute(out, field, columns[i]!, row);
+  };
+  return all(columns.length > 0 ? writeColumns : noField, attributeList(batch, `${scope}_overflow`, field));
 }
 
-function columnAttribute(key: string, cells: Cells | undefined, field: number): FieldWriter {
-  if (!cells || cells.isAllNull) return noField;
-  const keyBytes = encoder.encode(key);
-  return (out, row) => {
-    if (cells.isNull(row)) return;
-    const entry = out.open(field);
-    out.range(1, keyBytes, 0, keyBytes.length);
-    const value = out.open(2);
-    writeValue(out, cells, row);
-    out.close(value);
-    out.close(entry);
-  };
+interface AttributeColumn {
+  readonly cells: Cells;
+  readonly key: DataView;
+  readonly keyBytes: number;
+}
+
+function writeAttribute(out: WireWriter, field: number, { cells, key, keyBytes }: AttributeColumn, row: number): void {
+  const entry = out.open(field);
+  out.viewRange(1, key, 0, keyBytes);
+  const value = out.open(2);
+  writeValue(out, cells, row);
+  out.close(value);
+  out.close(entry);
 }
 
 /** Writes a cell as the fields of an AnyValue. */

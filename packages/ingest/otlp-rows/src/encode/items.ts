@@ -5,7 +5,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { attributesField } from './attributes.ts';
 import { cellsOf } from './cells.ts';
 import { type FieldWriter, messageField, scalarField } from './fields.ts';
-import { OriginGroups, originsOf, type ResourceItems } from './groups.ts';
+import { allRowsOf, OriginGroups, type ResourceItems, type SelectedRows } from './groups.ts';
 import { messageFields, type OwnFields, unless } from './message-encoder.ts';
 
 /**
@@ -21,10 +21,10 @@ export function encodeTraces(batches: readonly RecordBatch[], as: 'protobuf' | '
   return as === 'protobuf' ? bytes : { resourceSpans: [], ...toJson(requests.traces, bytes) };
 }
 
-/** Like `encodeTraces`, but in steps, and without joining the groups. */
-export function* spansByOrigin(batches: readonly RecordBatch[]): Generator<void, ResourceItems[]> {
+/** Like `encodeTraces`, but for some rows, in steps, and without joining the groups. */
+export function* spansByOrigin(selected: readonly SelectedRows[]): Generator<void, ResourceItems[]> {
   const groups = new OriginGroups();
-  yield* addItems(groups, batches, messages.span, ownOfSpans);
+  yield* addItems(groups, selected, messages.span, ownOfSpans);
   return groups.resources;
 }
 
@@ -55,23 +55,19 @@ type OwnOf = (batch: RecordBatch) => OwnFields;
 
 function encodeItems(batches: readonly RecordBatch[], item: MessageSpec, ownOf: OwnOf): Uint8Array {
   const groups = new OriginGroups();
-  Array.from(addItems(groups, batches, item, ownOf));
+  Array.from(addItems(groups, batches.map(allRowsOf), item, ownOf));
   return groups.finish();
 }
 
 function* addItems(
   groups: OriginGroups,
-  batches: readonly RecordBatch[],
+  selected: readonly SelectedRows[],
   item: MessageSpec,
   ownOf: OwnOf,
 ): Generator<void, void> {
-  for (const batch of batches) {
-    const origins = originsOf(batch);
-    const writeItem = messageField(2, messageFields(item, batch, ownOf(batch)));
-    for (let row = 0; row < batch.numRows; row++) {
-      writeItem(groups.scope(origins, row).items, row);
-      if (row % 128 === 127) yield;
-    }
+  for (const some of selected) {
+    const writeItem = messageField(2, messageFields(item, some.batch, ownOf(some.batch)));
+    yield* groups.add(some, ({ items }, row) => writeItem(items, row));
   }
 }
 

@@ -3,7 +3,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { metricTypes } from '../metric-types.ts';
 import { attributesField } from './attributes.ts';
 import { messageField } from './fields.ts';
-import { OriginGroups, originsOf, type ScopeGroup } from './groups.ts';
+import { allRowsOf, OriginGroups, type ScopeGroup } from './groups.ts';
 import { messageFields } from './message-encoder.ts';
 
 /** Rows of one of the metrics' tables. */
@@ -32,18 +32,17 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
   const groups = new OriginGroups();
   const metrics = new Map<ScopeGroup, Map<string, MetricGroup>>();
   for (const { table, batch } of rows) {
-    const origins = originsOf(batch);
     const type = metricTypes.find((each) => each.table === table);
     if (!type) throw new TypeError(`${table} is not a table of metrics`);
     const metricOf = metricFinder(type, batch);
     const attributes = (field: number) => attributesField(batch, 'metric', field);
     const writePoint = messageField(1, messageFields(type.point, batch, { attributes }));
-    for (let row = 0; row < batch.numRows; row++) {
-      const scope = groups.scope(origins, row);
+    const steps = groups.add(allRowsOf(batch), (scope, row) => {
       const ofScope = metrics.get(scope) ?? new Map<string, MetricGroup>();
       metrics.set(scope, ofScope);
       writePoint(metricOf(ofScope, row).points, row);
-    }
+    });
+    Array.from(steps);
   }
   for (const [scope, ofScope] of metrics) for (const metric of ofScope.values()) writeMetric(scope.items, metric);
   const bytes = groups.finish();
