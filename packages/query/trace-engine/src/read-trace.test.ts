@@ -1,5 +1,6 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { Task } from '@signaldb/runtime/scheduler';
 import { makeData, makeVector, Table, Utf8 } from 'apache-arrow';
 import { readTrace } from './read-trace.ts';
 import { type SpanGroup, spanGroup } from './run/span-group.ts';
@@ -67,13 +68,43 @@ function largeTrace(): SpanGroup[] {
   });
 }
 
-it('lets other work run while it joins the spans of a large trace', async () => {
-  const groups = largeTrace();
-  CountedRows.read = 0;
-  const abort = new AbortController();
-  const otherWork = setInterval(() => CountedRows.read === groupCount * spansOfGroup && abort.abort());
-  const read = readTrace({ groups, traceId, signal: abort.signal }).finally(() => clearInterval(otherWork));
-  await expect(read.then(() => 'all spans')).rejects.toThrow('aborted');
+it('lets other work run after each column while it joins the spans of a large trace', async () => {
+  const { run } = Task.prototype;
+  let pauses = 0;
+  using _counted = jest.spyOn(Task.prototype, 'run').mockImplementation(function (this: Task, steps, finish) {
+    function next() {
+      const step = steps.next();
+      if (!step.done) pauses++;
+      return step;
+    }
+    return run.call(this, { next }, finish);
+  });
+  await readTrace({ groups: largeTrace(), traceId });
+  expect(pauses).toBe(3);
+});
+
+it('sorts spans of several groups by their start, whether they are most of a group or few', async () => {
+  const groupOf = (name: string, own: number[], others: number) => {
+    const numbers = [...own, ...Array<number>(others).fill(1)];
+    const { batches } = new Table({
+      trace_id: equalTexts(numbers.map((_, row) => (row < own.length ? traceId : 'b'.repeat(32)))),
+      span_id: equalTexts(numbers.map(spanIdOf)),
+      // The times differ in both of their halves.
+      start_time: makeVector(BigInt64Array.from(numbers, (number) => BigInt(number) << 30n)),
+      [name]: equalTexts(numbers.map(String)),
+    });
+    return spanGroup(name, rowGroupOfBatch(batches[0]!));
+  };
+  const { batches } = await readTrace({
+    groups: [groupOf('most', [7, 1, 4], 1), groupOf('few', [5, 2, 3], 99)],
+    traceId,
+  });
+  const valuesOf = (name: string) => batches.flatMap((batch) => [...batch.getChild(name)!]);
+  expect(valuesOf('span_id')).toEqual([1, 2, 3, 4, 5, 7].map(spanIdOf));
+  expect([valuesOf('most'), valuesOf('few')]).toEqual([
+    ['1', null, null, '4', null, '7'],
+    [null, '2', '3', null, '5', null],
+  ]);
 });
 
 it('reads the first spans of a trace that exceeds the limit, and hardly more than these', async () => {
