@@ -37,6 +37,7 @@ export function observe(
 }
 
 function withoutNaN({ rows, steps }: SteppedRows, values: Float64Array): ObservedRows {
+  if (!values.includes(Number.NaN)) return { rows, steps, values };
   const count = removeNaN(rows, steps, values);
   return { rows: rows.subarray(0, count), steps: steps.subarray(0, count), values: values.subarray(0, count) };
 }
@@ -44,8 +45,7 @@ function withoutNaN({ rows, steps }: SteppedRows, values: Float64Array): Observe
 /** Returns how many elements remain. */
 function removeNaN(rows: Uint32Array, steps: Uint32Array, values: Float64Array): number {
   let count = 0;
-  while (count < values.length && !Number.isNaN(values[count])) count++;
-  for (let i = count; i < values.length; i++) {
+  for (let i = 0; i < values.length; i++) {
     if (Number.isNaN(values[i])) continue;
     rows[count] = rows[i]!;
     steps[count] = steps[i]!;

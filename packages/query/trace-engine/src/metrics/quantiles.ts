@@ -29,8 +29,7 @@ export class Distributions {
   /** Adds `values[i]` to the distribution `numbers[i]`, which is less than `count`. */
   add(numbers: Uint32Array, values: Float64Array, count: number): void {
     const { starts, rows } = rowsByKey(numbers, count);
-    const grouped = new Float64Array(rows.length);
-    for (let i = 0; i < rows.length; i++) grouped[i] = values[rows[i]!]!;
+    const grouped = valuesAt(values, rows);
     for (let number = 0; number < count; number++) {
       const total = starts[number + 1]! - starts[number]!;
       if (total === 0) continue;
@@ -129,7 +128,19 @@ function merged(parts: readonly Part[]): Part {
     values.set(part.values, end);
     end += part.total;
   }
-  return { total, values: values.sort() };
+  return { total, values: sorted(values) };
+}
+
+/** Without a sign, doubles have the order of their bits, and integers are sorted in two thirds of the time. */
+function sorted(values: Float64Array): Float64Array {
+  const bits = new BigInt64Array(values.buffer, values.byteOffset, values.length).sort();
+  return bits.length > 0 && bits[0]! < 0n ? values.sort() : values;
+}
+
+function valuesAt(values: Float64Array, rows: Uint32Array): Float64Array {
+  const own = new Float64Array(rows.length);
+  for (let i = 0; i < rows.length; i++) own[i] = values[rows[i]!]!;
+  return own;
 }
 
 function histogramOf(parts: readonly Part[], total: number): Part {
