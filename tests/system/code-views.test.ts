@@ -114,6 +114,14 @@ beforeAll(async () => {
         return request(service, 200, [{ ...statement(text), endTimeUnixNano: String(nsAt(isSlow ? 205 : 200.01)) }]);
       }),
     ),
+    // The calls of table t take from 1 to 40 times t ms, and the slowest ones have a text of their own.
+    ...times(6 * 40, (i) => {
+      const [table, call] = [1 + (i % 6), 1 + Math.floor(i / 6)];
+      const text = `SELECT a FROM ${'t'.repeat(table)} WHERE c = ${call > 30 ? 2 : call % 2}`;
+      return request('tables', 200, [
+        { ...statement(text), endTimeUnixNano: String(nsAt(200 + (table * call) / 1000)) },
+      ]);
+    }),
     request('literals', 5, [statement('DELETE FROM carts')]),
     ...times(60, (i) =>
       request(
@@ -256,6 +264,20 @@ it.each(['few', 'many'])('has the p95 of all calls of a statement with %s texts'
     { calls: 600, p95Seconds: expect.closeTo(0.01, 3) },
   ]),
 );
+
+it('asks for the p95 only of the statements that are shown', async () => {
+  const queries: string[] = [];
+  const counted: Source = {
+    ...source,
+    get(path, params) {
+      queries.push(String(params.q));
+      return source.get(path, params);
+    },
+  };
+  const { statements, omitted } = await loadStatements(counted, 'tables', true, 'time', 2);
+  expect(statements.map(({ p95Seconds }) => p95Seconds)).toEqual([expect.closeTo(0.228, 2), expect.closeTo(0.19, 2)]);
+  expect([omitted, queries.length]).toEqual([4, 6]);
+});
 
 it('has the percentiles of requests within 1 %, also of more than 1,000', async () => {
   const { secondsOf } = await loadRequestDurations(source, scopeOf(), { charted: [], stepSeconds: 60 });

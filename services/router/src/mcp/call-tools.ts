@@ -20,7 +20,7 @@ const statements = defineTool(
     ...rangeInputs,
   },
   async (call, { service, order, limit, environment, namespace }) => {
-    const found = await loadStatements(filteredSource(call, { environment, namespace }), service, false, order);
+    const found = await loadStatements(filteredSource(call, { environment, namespace }), service, false, order, limit);
     const listed = found.statements.slice(0, limit);
     return {
       ...{ link: call.link('service', { name: service, environment, namespace }), note: found.message },

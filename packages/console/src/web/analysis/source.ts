@@ -73,10 +73,11 @@ export const asOwner = (source: Source, owner: string | undefined): Source =>
 export async function spanSteps(source: Source, q: string, stepSeconds: number) {
   const params = { q: withoutExemplars(q), step: `${stepSeconds}s`, ...secondsOf(source) };
   const found = await source.get<{ series?: SeriesJson[]; message?: string }>('api/metrics/query_range', params);
-  const series: Series[] = (found.series ?? []).map(({ labels, samples }) => ({
-    labels: labelsOf(labels),
-    points: new Map(samples?.map(({ timestampMs, value = 0 }) => [Number(timestampMs) / 1000, Number(value)])),
-  }));
+  const series = (found.series ?? []).map(({ labels, samples = [] }): Series => {
+    const points = new Map<number, number>();
+    for (const { timestampMs, value = 0 } of samples) points.set(Number(timestampMs) / 1000, Number(value));
+    return { labels: labelsOf(labels), points };
+  });
   return { series, message: found.message };
 }
 

@@ -156,9 +156,15 @@ async function sampleOfCalls(source: Source, spans: string, rowsMax: number): Pr
 /**
  * The statements with the most time, or the highest p95, come first. `omitted` counts the others. Unless `isWhole`, a
  * range with many spans or many distinct texts is read only in the period of `sample`. `message` says why some are
- * missing, if they are.
+ * missing, if they are. Each statement may need a query for its p95, so a caller that shows fewer passes `countMax`.
  */
-export async function loadStatements(whole: Source, service: string, isWhole = true, order: 'time' | 'p95' = 'time') {
+export async function loadStatements(
+  whole: Source,
+  service: string,
+  isWhole = true,
+  order: 'time' | 'p95' = 'time',
+  countMax = statementsMax,
+) {
   const ofService = `${serviceField} = ${quote(service)}`;
   const spans = `{ ${ofService} && (${textFields.map((field) => `${field} != nil`).join(' || ')}) }`;
   let period: Period | undefined = isWhole ? undefined : await sampleOfSpans(whole);
@@ -196,7 +202,8 @@ export async function loadStatements(whole: Source, service: string, isWhole = t
     .map((variants) => ({ variants, totalSeconds: variants.reduce((sum, { seconds }) => sum + seconds, 0) }))
     .map((one) => ({ ...one, rank: order === 'p95' ? weightedP95(one.variants) : one.totalSeconds }))
     .sort((a, b) => b.rank - a.rank);
-  const listed = all.slice(0, statementsMax);
+  // The order by p95 is only estimated so far.
+  const listed = all.slice(0, order === 'p95' ? statementsMax : countMax);
   const wanted = new Map(listed.map(({ variants }) => [variants[0]!.key, variants[0]!.labels]));
   const spanSetsMax = Math.ceil(searchedCharsMax / (spanSetChars + 2 * textChars));
   const requests = await loadCallsPerRequest(source, ofService, spans, wanted, spanSetsMax);

@@ -1,5 +1,5 @@
 // Counts and sums of spans and log lines by step, and the changes in their ratios.
-import { type Series, sumOf } from '../../model/series.ts';
+import type { Series } from '../../model/series.ts';
 import type { ReadSeries } from '../peers.ts';
 import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs, withManySeries } from '../source.ts';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
@@ -91,15 +91,19 @@ export class Measures {
   }
 
   async #read(fields: readonly string[], load: (period: Period) => Promise<Series[]>) {
-    const parts = this.#periods.map(async (period) =>
-      (await load(period)).map(({ labels, points }) => ({
-        key: keyOf(...fields.map((field) => labels[field] ?? '')),
-        points: new Map([...points].filter(([time]) => time > period.start && time <= period.end)),
-      })),
-    );
-    const groups = Map.groupBy((await Promise.all(parts)).flat(), ({ key }) => key);
-    for (const key of groups.keys()) this.services.add(valuesOf(key)[0]);
-    return new Map([...groups].map(([key, own]) => [key, sumOf(own)]));
+    const parts = await Promise.all(this.#periods.map(load));
+    const sums = new Map<string, Map<number, number>>();
+    for (const [i, { start, end }] of this.#periods.entries())
+      for (const { labels, points } of parts[i]!) {
+        const values = fields.map((field) => labels[field] ?? '');
+        const sum = sums.get(keyOf(...values)) ?? new Map<number, number>();
+        sums.set(keyOf(...values), sum);
+        this.services.add(values[0]!);
+        points.forEach((value, time) => {
+          if (time > start && time <= end) sum.set(time, (sum.get(time) ?? 0) + value);
+        });
+      }
+    return sums;
   }
 
   /** The seconds of each step that has data all along: the first one of `within` may have it only in part. */
@@ -111,11 +115,12 @@ export class Measures {
 
   /** Adds the change of `sums / weights`, if it has one. */
   compare(subject: Subject, sums: Points = none, weights: Points = none): void {
-    const steps = this.#periods.flatMap((period) =>
-      endsOf(period).map(
-        (end): Step => ({ start: end - period.step, end, sum: sums.get(end) ?? 0, weight: weights.get(end) ?? 0 }),
-      ),
-    );
+    const steps: Step[] = [];
+    for (const { start, end, step } of this.#periods)
+      for (let time = start + step; time <= end; time += step) {
+        const weight = weights.get(time) ?? 0;
+        if (weight > 0) steps.push({ start: time - step, end: time, sum: sums.get(time) ?? 0, weight });
+      }
     const { rule } = changeKinds[subject.kind];
     // What a sample lacks may have occurred at another time.
     const reportsNew = rule.reportsNew === true && this.#periods.length === 1;
@@ -123,7 +128,7 @@ export class Measures {
     const strictness = Math.max(1, (this.services.size / manyServicesMin) ** 2);
     const change = findChange(steps, { ...rule, reportsNew }, this.#source.fromMs, strictness);
     if (!change) return;
-    const points = steps.filter(({ weight }) => weight > 0).map(({ end, sum, weight }) => [end, sum / weight] as const);
+    const points = steps.map(({ end, sum, weight }) => [end, sum / weight] as const);
     this.changes.push({ ...subject, ...change, points: new Map(points) });
   }
 }

@@ -115,7 +115,13 @@ function isSameBug(own: readonly Printed<Thrown>[], others: readonly Printed<Thr
 /** Divides exceptions of one service and type into bugs. Within each, they keep their order. */
 export function bugsOf<T extends Thrown>(exceptions: readonly T[]): Printed<T>[][] {
   const patterns = patternsOf(exceptions.map(({ message }) => message));
-  const printed = exceptions.map((one, i) => ({ ...one, print: fingerprintOf(one, patterns[i]) }));
+  // Most exceptions of a bug have the same stack, and parsing it is most of the work.
+  const prints = new Map<string, Fingerprint>();
+  const printed = exceptions.map((one, i) => {
+    const key = JSON.stringify([one.language, patterns[i], one.stack]);
+    if (!prints.has(key)) prints.set(key, fingerprintOf(one, patterns[i]));
+    return { ...one, print: prints.get(key)! };
+  });
   const lineOf = ([one]: Printed<T>[]) => Number(one!.print.frame?.line ?? 0);
   // Of several lines that have moved, the first stays the first.
   const places = [...Map.groupBy(printed, ({ print }) => print.id).values()].sort((a, b) => lineOf(a) - lineOf(b));
