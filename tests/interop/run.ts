@@ -39,7 +39,6 @@ const releaseSuites = [
   'release',
   'rules',
   'skaffold',
-  'upgrade',
 ];
 
 /** The errors of the suites that have failed, by their names. */

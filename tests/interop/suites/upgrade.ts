@@ -1,6 +1,6 @@
 // A redundant cluster of the last release is upgraded to this code and rolled back, under writes and queries, and with
 // firing alerts. Clients that never retry see no failure, those that retry give nothing up, each row is stored once, and
-// no alert resolves or begins again.
+// no alert resolves or begins again. The short form doesn't pause between the waves.
 import assert from 'node:assert/strict';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -44,7 +44,8 @@ interface Version {
   select(): void;
 }
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { cacheDir, log } = context;
   const checkout = await checkOut(releases.at(-1)!.commit, cacheDir);
   const releasedPrograms = await compileRelease(checkout);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-upgrade-'));
@@ -72,7 +73,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       },
       onLine: (process, line) => output.write(`${process} ${line}\n`),
     });
-    await replaceUnderLoad(system, receiver, [current, released], log);
+    await replaceUnderLoad(system, receiver, [current, released], context);
   } finally {
     await system?.close();
     receiver.close();
@@ -85,8 +86,9 @@ async function replaceUnderLoad(
   system: RedundantCluster,
   receiver: Receiver,
   versions: readonly Version[],
-  log: SuiteContext['log'],
+  context: SuiteContext,
 ): Promise<void> {
+  const { log } = context;
   const { httpPort: port, ledger, database } = system;
   await system.settled();
   const alerts = await startRules({ tempo: port });
@@ -105,7 +107,7 @@ async function replaceUnderLoad(
   try {
     await until(() => paging.every((alert) => pagesOf(alert).length > 0), Boolean, settleMsMax);
     for (const version of versions) {
-      violations.push(...(await replaceAll(system, version, log)));
+      violations.push(...(await replaceAll(system, version, context)));
       await checkRules({ tempo: port }, alerts);
     }
   } finally {
@@ -129,13 +131,17 @@ async function replaceUnderLoad(
 }
 
 /** Returns the requests that have failed meanwhile. */
-async function replaceAll(system: RedundantCluster, version: Version, log: SuiteContext['log']): Promise<string[]> {
+async function replaceAll(
+  system: RedundantCluster,
+  version: Version,
+  { isShort, log }: SuiteContext,
+): Promise<string[]> {
   version.select();
   const failures: string[] = [];
   for (const wave of waves) {
     const outcomes = await system.during(async () => {
       await system.restart(wave);
-      await Promise.all([system.settled(), sleep(mixedMs)]);
+      await Promise.all([system.settled(), sleep(isShort ? 0 : mixedMs)]);
     });
     assert.ok(outcomes.length > 0);
     const step = `${wave.join(', ')} to ${version.number}`;
