@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { DuckDbError, parseError } from './error.ts';
 import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { cell, pointerIn } from './ffi/memory.ts';
@@ -59,7 +58,7 @@ async function workUntilReady(pending: Pointer, { calls, lease, sql }: Execution
     if (state === pendingState.error) throw parseError(lib.pending_error(pending), sql);
     if (state === pendingState.noTasks) {
       // DuckDB's own threads do the remaining work. Check soon, then less and less often.
-      await delay(Math.min(1 + (idle++ >> 3), 10));
+      await calls.pause(Math.min(0.05 * 1.15 ** idle++, 10));
     } else if (state === pendingState.notReady) idle = 0;
     else throw new DuckDbError('INTERNAL', `unknown state ${state} of a pending query`);
   }

@@ -61,6 +61,9 @@ export type ToProcess =
   /** Cancels a call. If it continues for longer than `graceMs`, and uses as much CPU time, the process is ended. */
   | { readonly type: 'cancel'; readonly id: number; readonly graceMs: number };
 
+/** The messages that begin a call. */
+export type Call = Extract<ToProcess, { type: 'parse' | 'describe' | 'query' }>;
+
 /** The parts of a DuckDB error. */
 export type ErrorParts = Pick<DuckDbError, 'kind' | 'message' | 'position' | 'details'>;
 
@@ -71,7 +74,7 @@ export interface DescriptionParts {
   readonly parameters: Uint8Array;
 }
 
-/** The messages from the process. */
+/** The messages from the process, which sends them in lists. */
 export type FromProcess =
   /** The process has started. */
   | { readonly type: 'opened' }

@@ -1,4 +1,4 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, read, unlinkSync } from 'node:fs';
+import { closeSync, fstatSync, ftruncateSync, openSync, read, readSync, unlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -19,6 +19,8 @@ const blockBytes = 512;
 const collectEveryBytes = 16 << 20;
 
 const readAt = promisify(read);
+/** Copying so few bytes from the page cache takes less time than a turn through the thread pool. */
+const syncBytesMax = 256 << 10;
 
 let filesMade = 0;
 
@@ -107,7 +109,8 @@ export class RowFile {
     this.#reading++;
     try {
       for (let filled = 0; filled < target.length;) {
-        const { bytesRead: got } = await readAt(this.fd, target, filled, target.length - filled, position + filled);
+        const range = [this.fd, target, filled, target.length - filled, position + filled] as const;
+        const got = target.length <= syncBytesMax ? readSync(...range) : (await readAt(...range)).bytesRead;
         if (got === 0) throw broken(`${target.length - filled} bytes are missing`);
         filled += got;
       }

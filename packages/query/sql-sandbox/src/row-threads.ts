@@ -1,27 +1,27 @@
-import { on, once } from 'node:events';
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
-import { errorOf } from './process-messages.ts';
+import { errorOf, type FromProcess } from './process-messages.ts';
 import type { RowJob, RowNews } from './row-thread.ts';
 import { ThreadQueue } from './thread-queue.ts';
 
 const threads = new ThreadQueue(start);
 
-/** Runs a query on a thread of its own. Rejects with its DuckDbError, or if the thread itself has ended. */
+/** Runs a call on a thread of its own. Rejects with its DuckDbError, or if the thread itself has ended. */
 export async function runInThread(
   job: RowJob,
   signal: AbortSignal,
-  onNews: (news: Exclude<RowNews, { type: 'over' }>) => void,
+  send: (message: FromProcess) => void,
 ): Promise<void> {
   const worker = await threads.take(signal);
-  worker.postMessage(job);
-  for await (const [news] of on(worker, 'message') as AsyncIterable<[RowNews]>) {
-    if (news.type === 'over') {
-      threads.give(worker);
-      if (news.error) throw errorOf(news.error);
-      return;
-    }
-    onNews(news);
-  }
+  const over = Promise.withResolvers<RowNews>();
+  const receive = (news: RowNews): void => {
+    for (const message of news.messages) send(message);
+    if (news.isOver) over.resolve(news);
+  };
+  worker.on('message', receive).on('error', over.reject).postMessage(job);
+  const { error } = await over.promise;
+  threads.give(worker.off('message', receive).off('error', over.reject));
+  if (error) throw errorOf(error);
 }
 
 async function start(): Promise<Worker> {

@@ -95,7 +95,6 @@ export class Sandbox {
       execArgv: [],
       // The environment has only settings of Node, because SQL must not be able to read it.
       env: {
-        UV_THREADPOOL_SIZE: '8',
         NODE_NO_WARNINGS: '1',
         NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? getCompileCacheDir(),
       },
@@ -104,7 +103,9 @@ export class Sandbox {
     this.#child.stderr?.on('data', (data: Buffer) => {
       this.#text = `${this.#text}${data}`.slice(-textMax);
     });
-    this.#child.on('message', (message: FromProcess) => this.#receive(message));
+    this.#child.on('message', (messages: FromProcess[]) => {
+      for (const message of [messages].flat()) this.#receive(message);
+    });
     this.#child.on('error', () => {});
     this.#ended = new Promise((resolve) => {
       this.#child.once('close', (code, signal) => {
@@ -243,7 +244,7 @@ export class Sandbox {
         if (message.type === 'end') return;
         if (message.type !== 'batch') throw unexpected(message);
         const slot = await this.#rows.read(lane, message);
-        this.#send({ type: 'taken', id });
+        if (!inbox.isOver) this.#send({ type: 'taken', id });
         for (const bytes of slot) {
           const batch = this.#decode(decoder, bytes);
           if (batch) yield batch;

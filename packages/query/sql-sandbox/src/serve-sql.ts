@@ -2,21 +2,10 @@
 
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { type Connection, type Database, DuckDbError } from '@signaldb/duckdb';
-import { encodeSchemaBytes } from '@signaldb/flight/codec';
+import type { Connection } from '@signaldb/duckdb';
 import { privateBytes } from '@signaldb/runtime/private-bytes';
-import { DataType, type Schema } from 'apache-arrow';
-import { withDigits } from './column-digits.ts';
-import { withEnumTexts } from './enum-texts.ts';
-import { createTables } from './input-tables.ts';
 import { MemoryWatch } from './memory-watch.ts';
-import {
-  type DescriptionParts,
-  errorParts,
-  type FirstRuns,
-  type FromProcess,
-  type ToProcess,
-} from './process-messages.ts';
+import { type Call, errorParts, type FromProcess, type ToProcess } from './process-messages.ts';
 import { RenewedDatabase } from './renewed-database.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
@@ -25,7 +14,7 @@ import { WindowFeed } from './window-feed.ts';
 
 type Of<K extends ToProcess['type']> = Extract<ToProcess, { type: K }>;
 
-/** A running query: how to stop it, and which slots it may fill. */
+/** A running call: how to stop it, and which slots it may fill. */
 interface Running {
   readonly abort: AbortController;
   readonly gate: RowGate;
@@ -38,7 +27,6 @@ interface Running {
  */
 const sqlBytesMax = 64 << 20;
 const reportStepBytes = 8 << 20;
-const callsAtOnce = 6;
 /** The interruption is repeated, because a query that is just starting misses it. */
 const interruptIntervalMs = 10;
 
@@ -46,6 +34,7 @@ let database: RenewedDatabase | undefined;
 let reportedBytes = 0;
 let residentBytesMax = Number.POSITIVE_INFINITY;
 const running = new Map<number, Running>();
+const unsent: FromProcess[] = [];
 const memoryWatch = new MemoryWatch(watchMemory);
 
 endFirst();
@@ -58,11 +47,9 @@ process.on('message', (message: ToProcess) => {
       residentBytesMax = message.residentBytesMax;
       return;
     case 'parse':
-      return answer(message.id, () => parse(message));
     case 'query':
-      return answer(message.id, () => query(message));
     case 'describe':
-      return answer(message.id, () => describe(message));
+      return answer(message);
     case 'window':
       return running.get(message.id)?.feed?.put(message.sql);
     case 'taken':
@@ -81,14 +68,15 @@ function endFirst(): void {
   }
 }
 
+/** The messages of one turn of the event loop are sent together, because each write wakes the querier. */
 function send(message: FromProcess): void {
-  process.send?.(message);
+  if (unsent.push(message) === 1) setImmediate(() => process.send?.(unsent.splice(0)));
 }
 
 function open(message: Of<'open'>): void {
   const { settings } = message;
   residentBytesMax = message.residentBytesMax;
-  database = new RenewedDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
+  database = new RenewedDatabase({ ...settings, sqlBytesMax });
   send({ type: 'opened' });
   // A process may never get a call, and its memory has to count nevertheless.
   void memoryWatch.during(async () => {});
@@ -105,7 +93,8 @@ function watchMemory(): void {
     send({ type: 'resident', bytes });
   }
   if (bytes <= residentBytesMax) return;
-  process.send?.({ type: 'memory' } satisfies FromProcess, () => process.kill(process.pid, 'SIGKILL'));
+  unsent.push({ type: 'memory' });
+  process.send?.(unsent.splice(0), () => process.kill(process.pid, 'SIGKILL'));
 }
 
 /**
@@ -126,69 +115,35 @@ function cancel({ id, graceMs }: Of<'cancel'>): void {
   }, interruptIntervalMs);
 }
 
-function answer(id: number, work: () => Promise<void>): void {
+function answer(call: Call): void {
   void memoryWatch.during(() =>
-    work().catch((error: unknown) => send({ type: 'error', id, error: errorParts(error) })),
+    serve(call).catch((error: unknown) => send({ type: 'error', id: call.id, error: errorParts(error) })),
   );
 }
 
-async function withConnection<T>(work: (connection: Connection, database: Database) => Promise<T>): Promise<T> {
+/** Runs a call on a connection of its own. */
+async function serve(call: Call): Promise<void> {
   if (database === undefined) throw new Error('no database is open');
-  return database.withConnection(work);
-}
-
-async function parse({ id, sql }: Of<'parse'>): Promise<void> {
-  const tree = await withConnection((connection) => connection.parseToJson(sql));
-  send({ type: 'parsed', id, tree });
-}
-
-async function query({ id, lane, views, windowed, sql, params, first, tables }: Of<'query'>): Promise<void> {
+  const { id } = call;
   const abort = new AbortController();
-  const { signal } = abort;
-  const feed = windowed.length === 0 ? undefined : new WindowFeed(windowed, (news) => send({ ...news, id }), signal);
+  const windowed = call.type === 'query' ? call.windowed : [];
+  const feed =
+    windowed.length === 0 ? undefined : new WindowFeed(windowed, (news) => send({ ...news, id }), abort.signal);
   const self: Running = { abort, feed, gate: new RowGate(slotsPerLane) };
-  async function run(connection: Connection): Promise<void> {
-    if (tables.length > 0) await createTables(connection, { lane, tables }, signal);
-    for (const view of views) await connection.run(view, { signal });
-    if (first !== undefined) await runFirst(connection, id, first, signal);
-    await sendRows(connection, { id, lane, sql, params }, self);
-  }
   running.set(id, self);
   try {
-    await withConnection((connection, instance) =>
-      feed === undefined ? run(connection) : feed.serve(instance, connection, () => run(connection)),
-    );
-    send({ type: 'end', id });
+    await database.withConnection((connection, instance) => {
+      const run = () => lendToThread(connection, call, self);
+      return feed === undefined ? run() : feed.serve(instance, connection, run);
+    });
+    if (call.type === 'query') send({ type: 'end', id });
   } finally {
     running.delete(id);
   }
 }
 
-async function runFirst(connection: Connection, id: number, first: FirstRuns, signal: AbortSignal): Promise<void> {
-  for (const { type, sql, params } of first.runs) {
-    for (const [row, values] of params.entries()) {
-      try {
-        const result = await connection.query(sql, { params: values, signal, stream: false, statementTypes: [type] });
-        await result.close();
-      } catch (error) {
-        if (!(error instanceof DuckDbError) || params.length === 1) throw error;
-        const message = `row ${row + 1} of the parameters: ${error.message}`;
-        throw new DuckDbError(error.kind, message, error.position, error.details);
-      }
-    }
-  }
-  if (first.inspect === undefined) return;
-  const result = await connection.query(first.inspect, { stream: false, signal });
-  const rows = (await result.table()).toArray();
-  send({ type: 'inspected', id, rows: JSON.parse(JSON.stringify(rows)) });
-}
-
-/** Runs a query on a thread, and sends its schema and rows. @throws DuckDbError */
-async function sendRows(
-  connection: Connection,
-  { id, lane, sql, params }: Pick<Of<'query'>, 'id' | 'lane' | 'sql' | 'params'>,
-  { abort, gate }: Running,
-): Promise<void> {
+/** Lets a thread run the call, and passes on what it reports. @throws DuckDbError */
+async function lendToThread(connection: Connection, call: Call, { abort, gate }: Running): Promise<void> {
   const { signal } = abort;
   signal.throwIfAborted();
   const loan = connection.lend();
@@ -200,60 +155,10 @@ async function sendRows(
   };
   signal.addEventListener('abort', stop, { once: true });
   try {
-    const job = { connection: loan.address, sql, sqlBytesMax, params, gate: gate.shared, lane };
-    await runInThread(job, signal, (news) => send({ ...news, id }));
+    await runInThread({ connection: loan.address, sqlBytesMax, gate: gate.shared, call }, signal, send);
   } finally {
     signal.removeEventListener('abort', stop);
     clearInterval(repeated);
     loan.release();
   }
-}
-
-async function describe({ id, views, statements }: Of<'describe'>): Promise<void> {
-  const descriptions = await withConnection(async (connection) => {
-    for (const view of views) await connection.run(view);
-    const found: DescriptionParts[] = [];
-    for (const statement of statements) found.push(await describeOne(connection, statement));
-    return found;
-  });
-  send({ type: 'described', id, descriptions });
-}
-
-async function describeOne(connection: Connection, sql: string): Promise<DescriptionParts> {
-  const { statementType, schema, parameters } = await connection.describe(sql);
-  const unresolved = parameters.fields.some((field) => DataType.isNull(field.type));
-  const known = unresolved ? await schemaWithTexts(connection, sql, parameters, schema) : schema;
-  return {
-    statementType,
-    schema: encodeSchemaBytes(withDigits(withEnumTexts(known))),
-    parameters: encodeSchemaBytes(withEnumTexts(parameters)),
-  };
-}
-
-/**
- * The columns of a query whose parameter types DuckDB can't determine. They are announced to clients as text, so the
- * columns are determined for text.
- */
-async function schemaWithTexts(
-  connection: Connection,
-  sql: string,
-  parameters: Schema,
-  otherwise: Schema,
-): Promise<Schema> {
-  try {
-    const none = `SELECT * FROM (${withoutEnd(sql)}\n) LIMIT 0`;
-    const params = parameters.fields.map((field) => (DataType.isNull(field.type) ? '' : null));
-    const result = await connection.query(none, { params, stream: false, statementTypes: ['SELECT'] });
-    await result.close();
-    return result.schema;
-  } catch {
-    return otherwise;
-  }
-}
-
-/** A statement without trailing semicolons and white space. */
-function withoutEnd(sql: string): string {
-  let end = sql.length;
-  while (end > 0 && '; \t\r\n'.includes(sql[end - 1]!)) end--;
-  return sql.slice(0, end);
 }

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { Semaphore } from '@signaldb/runtime/async';
 import type { NativeFunction } from './library.ts';
 
@@ -5,6 +6,8 @@ import type { NativeFunction } from './library.ts';
 export interface Calls {
   /** Calls a function and resolves with its result. The caller must keep buffers in the arguments alive until then. */
   call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T>;
+  /** Waits between two calls. Only direct calls can wait for less than a millisecond. */
+  pause(ms: number): Promise<void>;
 }
 
 const onThread = <T>(native: NativeFunction, args: readonly unknown[]) =>
@@ -18,8 +21,13 @@ const onThread = <T>(native: NativeFunction, args: readonly unknown[]) =>
  */
 export function callSlots(slots: number): Calls {
   const semaphore = new Semaphore({ atOnce: slots });
-  return { call: (native, ...args) => semaphore.run(() => onThread(native, args)) };
+  return {
+    call: (native, ...args) => semaphore.run(() => onThread(native, args)),
+    pause: (ms) => delay(Math.ceil(ms)),
+  };
 }
+
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 
 /**
  * Runs C calls synchronously on the calling thread, for threads that have nothing else to do. This saves two thread
@@ -29,5 +37,8 @@ export const directCalls = (beforeCall: () => void): Calls => ({
   async call(native, ...args) {
     beforeCall();
     return native(...args);
+  },
+  async pause(ms) {
+    Atomics.wait(neverNotified, 0, 0, ms);
   },
 });
