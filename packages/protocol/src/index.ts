@@ -173,6 +173,7 @@ export {
   ruleOrigin,
   valueErrorHeader,
 } from './query/running-queries.ts';
+export { type AsciiOfRow, asciiBytesMax, asciiOfIntegers, asciiOfTimes } from './query/sql/ascii-values.ts';
 export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
 export {

@@ -1,6 +1,20 @@
 import { Readable } from 'node:stream';
 import { expect, it, jest } from '@jest/globals';
-import { Field, Int8, LargeUtf8, List, Schema, Struct, Table, Utf8, vectorFromArray } from 'apache-arrow';
+import {
+  Field,
+  Int8,
+  Int64,
+  LargeUtf8,
+  List,
+  makeData,
+  makeVector,
+  Schema,
+  Struct,
+  Table,
+  TimestampSecond,
+  Utf8,
+  vectorFromArray,
+} from 'apache-arrow';
 import { formats } from './result-formats.ts';
 import { TextChunk } from './text-chunk.ts';
 
@@ -46,6 +60,21 @@ it.each(['json', 'csv'] as const)('converts only the strings that need it for %s
   using added = jest.spyOn(TextChunk.prototype, 'add');
   await chunksOf(format, new Table({ a }));
   expect(added.mock.calls.filter(([text]) => /GET|b/.test(text))).toHaveLength(1);
+});
+
+it.each([
+  [
+    'json',
+    '\n{"a":-5,"b":"1969-12-31T23:59:55"},\n{"a":null,"b":null},\n{"a":-99999999999,"b":"-001199-02-15T14:13:21"}',
+  ],
+  ['csv', "-5,1969-12-31T23:59:55\r\n,\r\n-99999999999,'-001199-02-15T14:13:21\r\n"],
+] as const)('writes integers and times in %s without making strings of them', async (format, expected) => {
+  const values = { length: 3, data: BigInt64Array.of(-5n, 0n, -99_999_999_999n), nullBitmap: Uint8Array.of(0b101) };
+  const a = makeVector(makeData({ type: new Int64(), ...values }));
+  const b = makeVector(makeData({ type: new TimestampSecond(), ...values }));
+  using added = jest.spyOn(TextChunk.prototype, 'add');
+  expect(String((await chunksOf(format, new Table({ a, b })))[1])).toBe(expected);
+  expect(added.mock.calls.filter(([text]) => text.includes('5') && !text.startsWith("'"))).toEqual([]);
 });
 
 it('numbers repeated names', async () => {

@@ -3,9 +3,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { encodeIpcStream } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
-import { jsonOfColumn } from '@signaldb/protocol';
+import { asciiOfIntegers, asciiOfTimes, jsonOfColumn } from '@signaldb/protocol';
 import { disposable } from '@signaldb/runtime/async';
-import { type Data, DataType, type Field, type Schema, type Utf8 } from 'apache-arrow';
+import { type Data, DataType, type Field, type Int, type Schema, type Timestamp, type Utf8 } from 'apache-arrow';
 import { reject } from '../http/params.ts';
 import { fixedText, type PlainBytes, plainBytes, TextChunk } from './text-chunk.ts';
 
@@ -25,7 +25,7 @@ export const formats = {
 } satisfies Record<string, { mediaType: string; write(result: QueryResult, options: FormatOptions): Chunks }>;
 
 /** After this many rows or bytes of text, other requests get a turn. */
-const rowsAtOnce = 1024;
+const rowsAtOnce = 4096;
 const bytesAtOnce = 1 << 20;
 /** A row is written without a pause. */
 const rowCharsMax = 16 << 20;
@@ -48,7 +48,9 @@ interface RowSyntax {
 type Spend = (chars: number) => void;
 type WriteCell = (row: number) => void;
 
-/** Most strings need no escapes. They are copied from Arrow's buffer without being decoded. */
+const anyByte = plainBytes(/./);
+
+/** Integers, times and most strings need no escapes. They go from Arrow's buffers to the chunk without becoming strings. */
 function cellWriter(
   out: TextChunk,
   syntax: RowSyntax,
@@ -60,8 +62,17 @@ function cellWriter(
   const { cell, plain, plainFirst, quote } = syntax;
   const json = jsonOfColumn(data, field, spend);
   const convert: WriteCell = (row) => out.add(cell(json(row), column));
-  if (!DataType.isUtf8(data.type)) return convert;
-  const { values, valueOffsets, nullCount } = data as Data<Utf8>;
+  const { type, nullCount } = data;
+  if (DataType.isInt(type) || DataType.isTimestamp(type)) {
+    const [ascii, first, around] = DataType.isInt(type)
+      ? ([asciiOfIntegers(data as Data<Int>), anyByte, ''] as const)
+      : ([asciiOfTimes(data as Data<Timestamp>), plainFirst, quote] as const);
+    return (row) => {
+      if (!((nullCount === 0 || data.getValid(row)) && out.addAscii(ascii, row, first, around))) convert(row);
+    };
+  }
+  if (!DataType.isUtf8(type)) return convert;
+  const { values, valueOffsets } = data as Data<Utf8>;
   return (row) => {
     const from = valueOffsets[row]!;
     const to = valueOffsets[row + 1]!;

@@ -1,3 +1,5 @@
+import { type AsciiOfRow, asciiBytesMax } from '@signaldb/protocol';
+
 /** For each byte, 1 if a format writes it as it is. */
 export type PlainBytes = Uint8Array;
 
@@ -67,6 +69,17 @@ export class TextChunk {
     }
     if (quote) bytes[at++] = quote.charCodeAt(0);
     this.length = at;
+    return true;
+  }
+
+  /** Writes a value between two quotes, which may be empty. Adds nothing and returns false unless its first byte is plain. */
+  addAscii(write: AsciiOfRow, row: number, plainFirst: PlainBytes, quote: '' | '"'): boolean {
+    const bytes = this.#room(asciiBytesMax + 2);
+    const start = this.length + quote.length;
+    const end = write(bytes, start, row);
+    if (plainFirst[bytes[start]!] === 0) return false;
+    if (quote) bytes[start - 1] = bytes[end] = quote.charCodeAt(0);
+    this.length = end + quote.length;
     return true;
   }
 

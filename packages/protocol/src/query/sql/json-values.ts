@@ -1,5 +1,16 @@
 // Arrow values as JSON, without rounding: apache-arrow's own getters cut times to milliseconds and drop a decimal's scale.
-import { type Data, DataType, type Field, IntervalUnit, Precision, util, Vector } from 'apache-arrow';
+import {
+  type Data,
+  DataType,
+  type Field,
+  IntervalUnit,
+  Precision,
+  type Timestamp,
+  TimeUnit,
+  util,
+  Vector,
+} from 'apache-arrow';
+import { asciiBytesMax, asciiOfTimes, dayText, writeClock, writeFraction } from './ascii-values.ts';
 
 /** Returns the value of a row as JSON text. */
 export type JsonOfRow = (row: number) => string;
@@ -68,11 +79,11 @@ function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>, spend: Spend): 
     return (row) => words[Number(values[row])]!;
   }
   if (DataType.isTimestamp(type)) {
-    const end = type.timezone ? 'Z"' : '"';
-    return (row) => `"${timeText(values[row], type.unit)}${end}`;
+    const write = asciiOfTimes(data as Data<Timestamp>);
+    return (row) => `"${scratchText(write(scratch, 0, row))}"`;
   }
   if (DataType.isTime(type)) return (row) => quoted(clockText(BigInt(values[row]), type.unit));
-  if (DataType.isDate(type)) return (row) => quoted(isoText(vector.get(row)).split('T')[0]!);
+  if (DataType.isDate(type)) return (row) => quoted(dayText(vector.get(row)));
   if (DataType.isDecimal(type)) return (row) => decimalText(String(util.BN.decimal(vector.get(row))), type.scale);
   if (DataType.isInterval(type) && type.unit === IntervalUnit.MONTH_DAY_NANO)
     return (row) => quoted(intervalText(values.subarray(row * 4, row * 4 + 4)));
@@ -126,47 +137,19 @@ function decimalText(unscaled: string, scale: number): string {
   return `${unscaled.startsWith('-') ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-/** Neighbouring rows often have the same second or day. */
-let lastTime = { ms: 0, text: '1970-01-01T00:00:00' };
-
-/** A time to the second, without its zone. SQL's `infinity` is beyond the range of a Date. */
-function isoText(ms: number): string {
-  if (ms !== lastTime.ms)
-    lastTime = { ms, text: new Date(ms).toJSON()?.slice(0, -5) ?? (ms > 0 ? 'infinity' : '-infinity') };
-  return lastTime.text;
-}
-
-const unitsPerSecond = [1n, 1000n, 1_000_000n, 1_000_000_000n];
-
-/** Whole seconds, rounded down, and the rest as a fraction such as `.25`. */
-function splitSeconds(count: bigint, unit: number): { seconds: number; fraction: string } {
-  const perSecond = unitsPerSecond[unit]!;
-  const signedRest = Number(count % perSecond);
-  const seconds = Number(count / perSecond) - (signedRest < 0 ? 1 : 0);
-  if (signedRest === 0) return { seconds, fraction: '' };
-  // A leading 1 keeps the zeros after the point.
-  let digits = signedRest + (signedRest < 0 ? 2 : 1) * Number(perSecond);
-  while (digits % 10 === 0) digits /= 10;
-  return { seconds, fraction: `.${String(digits).slice(1)}` };
-}
-
-const longMax = 2n ** 63n - 1n;
-
-function timeText(count: bigint, unit: number): string {
-  if (count >= longMax || count <= -longMax) return count > 0n ? 'infinity' : '-infinity';
-  const { seconds, fraction } = splitSeconds(count, unit);
-  return isoText(seconds * 1000) + fraction;
-}
+const scratch = Buffer.alloc(asciiBytesMax);
+const scratchText = (end: number): string => scratch.toString('latin1', 0, end);
 
 function clockText(count: bigint, unit: number): string {
-  const { seconds, fraction } = splitSeconds(count, unit);
-  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
-  return parts.map((part) => String(part).padStart(2, '0')).join(':') + fraction;
+  const perSecond = 1000n ** BigInt(unit);
+  const end = writeClock(scratch, 0, Number(count / perSecond));
+  return scratchText(writeFraction(scratch, end, Number(count % perSecond), unit));
 }
 
 /** ISO 8601, such as `P1M2DT0.5S`. The words are months, days, and the two halves of the nanoseconds. */
 function intervalText([months, days, low, high]: Int32Array): string {
   const ns = (BigInt(high!) << 32n) + BigInt(low! >>> 0);
-  const { seconds, fraction } = splitSeconds(ns < 0n ? -ns : ns, 3);
-  return `P${months ? `${months}M` : ''}${days ? `${days}D` : ''}T${ns < 0n ? '-' : ''}${seconds}${fraction}S`;
+  const size = ns < 0n ? -ns : ns;
+  const fraction = scratchText(writeFraction(scratch, 0, Number(size % 1_000_000_000n), TimeUnit.NANOSECOND));
+  return `P${months ? `${months}M` : ''}${days ? `${days}D` : ''}T${ns < 0n ? '-' : ''}${size / 1_000_000_000n}${fraction}S`;
 }
