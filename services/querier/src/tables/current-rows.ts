@@ -223,25 +223,24 @@ function groupSql(
 ): string {
   const withPositions = files.some(hasPositionDeletes);
   const [, byValue] = deletesOf(files[0]!.file);
-  const withPlaces = withPositions || changes !== undefined;
-  if (!withPlaces && byValue.length === 0) return readSql(files, columns);
+  if (!withPositions && !changes && byValue.length === 0) return readSql(files, columns);
   const wanted = new Map([...columns, ...byValue.flatMap(({ equalColumns }) => equalColumns!)].map((c) => [c.name, c]));
   const conditions = byValue.map((file) => hasOtherValues(deletes.get(file)!, file.equalColumns!));
-  const read = readSql(files, [...wanted.values()], { withPlaces });
-  // One look-up in the places of all rows to skip takes less time than a look-up for each reason.
-  const places: string[] = [];
-  if (withPositions) places.push(deletedPlacesSql(numberedFiles(files, [...wanted.values()]), deletes));
-  if (changes)
-    places.push(
-      `SELECT ${placeColumns.file}, ${placeColumns.row} FROM (${read}) JOIN (${changes.changed}) USING (${changes.key})`,
-    );
-  const withoutPlaces = withPlaces
-    ? ` ANTI JOIN (${places.join(' UNION ALL ')}) gone(file, pos)
-      ON gone.file = live.${placeColumns.file} AND gone.pos = live.${placeColumns.row}`
-    : '';
+  const read = readSql(files, [...wanted.values()], { withPlaces: withPositions });
+  let skipped = changes ? ` ANTI JOIN (${changes.changed}) USING (${changes.key})` : '';
+  if (withPositions) {
+    // One look-up in the places of all rows to skip takes less time than a look-up for each reason.
+    const places = [deletedPlacesSql(numberedFiles(files, [...wanted.values()]), deletes)];
+    if (changes)
+      places.push(
+        `SELECT ${placeColumns.file}, ${placeColumns.row} FROM (${read}) JOIN (${changes.changed}) USING (${changes.key})`,
+      );
+    skipped = ` ANTI JOIN (${places.join(' UNION ALL ')}) gone(file, pos)
+      ON gone.file = live.${placeColumns.file} AND gone.pos = live.${placeColumns.row}`;
+  }
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
   const names = columns.map(({ name }) => quoteIdentifier(name)).join(', ');
-  return `SELECT ${names} FROM (${read}) live${withoutPlaces}${where}`;
+  return `SELECT ${names} FROM (${read}) live${skipped}${where}`;
 }
 
 function hasOtherValues(deleted: LocalFile, columns: readonly TableColumn[]): string {
