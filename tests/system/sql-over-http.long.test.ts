@@ -7,6 +7,7 @@ import { tableFromIPC } from 'apache-arrow';
 import { bytesReader, readFooter } from '../../packages/storage/parquet/src/index.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { runSignaldb } from './signaldb-command.ts';
+import { until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-sql-http-'));
 const [writer, reader] = ['token-of-the-writer-0123456789', 'token-of-the-reader-0123456789'];
@@ -116,6 +117,26 @@ it('runs an INSERT without describing it first', async () => {
   ];
   expect(responses.map(({ status }) => status)).toEqual([400, 403]);
   await text('DROP TABLE inserted');
+});
+
+it('describes a statement before it runs only if its first word leaves its kind open', async () => {
+  const described = async () => {
+    const headers = { authorization: `Bearer ${writer}` };
+    const metrics = await (await fetch(`http://127.0.0.1:${cluster.ports.ops.acceptor}/metrics`, { headers })).text();
+    return Number(/query_seconds_count\{kind="describe",end="complete".* (\d+)/.exec(metrics)![1]);
+  };
+  await text('SHOW TABLES');
+  const before = await described();
+  for (const sql of [
+    'CREATE TABLE kinds (id INTEGER PRIMARY KEY, n INTEGER)',
+    'UPDATE kinds SET n = 1',
+    'DELETE FROM kinds WHERE n = 1',
+    'FROM kinds',
+    'WITH a AS (FROM kinds) FROM a',
+    'DROP TABLE kinds',
+  ])
+    expect((await post(sql)).status).toBe(200);
+  expect(await until(described, (count) => count > before)).toBe(before + 1);
 });
 
 it('prints a table in the terminal', async () => {

@@ -26,7 +26,11 @@ export type StatementDescription = Content<typeof describeStatement.result>;
 export const listTenantTables = defineAction({
   type: 'tables',
   description: 'lists the tables of a tenant with their columns: {"tenant"}',
-  request: fields({ tenant: tenantName }),
+  request: fields({
+    tenant: tenantName,
+    /** The only table that the caller needs. Others and views may be left out. */
+    wanted: z.string().optional(),
+  }),
   result: fields({
     name: z.string(),
     type: z.string(),

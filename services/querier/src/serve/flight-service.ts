@@ -121,8 +121,13 @@ async function describe(
   };
 }
 
-async function* listTables(options: FlightServiceOptions, { tenant, selectors }: OfTenant, { signal }: CallContext) {
-  yield* await timed(options, 'tables', signal, () => options.sql.restrictedTo(selectors).tables(tenant, signal));
+async function* listTables(
+  options: FlightServiceOptions,
+  { tenant, selectors, wanted }: OfTenant & { readonly wanted?: string | undefined },
+  { signal }: CallContext,
+) {
+  const sql = options.sql.restrictedTo(selectors);
+  yield* await timed(options, 'tables', signal, () => sql.tables(tenant, signal, wanted));
 }
 
 async function* answer(

@@ -156,9 +156,14 @@ export class SqlService {
     });
   }
 
-  /** The tables of a tenant. */
-  async tables(tenant: string, signal: AbortSignal): Promise<TableDescription[]> {
-    const listed = await this.#listing.of(tenant, (work) => this.#lent(tenant, { sql: '' }, signal, work), signal);
+  /** The tables and views of a tenant, or only the wanted table. */
+  async tables(tenant: string, signal: AbortSignal, wanted?: string): Promise<TableDescription[]> {
+    const listed = await this.#listing.of(
+      tenant,
+      (work) => this.#lent(tenant, { sql: '' }, signal, work),
+      signal,
+      wanted,
+    );
     return this.#options.tables.describe(tenant, listed);
   }
 

@@ -22,11 +22,11 @@ import { type WantedFiles, wantedFiles } from './scan/wanted-files.ts';
 import { type Announcement, announcedTable } from './schemas/announcement.ts';
 import type { OverflowKinds } from './schemas/overflow-kinds.ts';
 import { allUsed } from './schemas/used-columns.ts';
-import { sessionSql, shownNames, withWindows } from './session.ts';
+import { describesOnly, sessionSql, shownNames, withWindows } from './session.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { usedColumns } from './statement/find-used-columns.ts';
 import type { TableView } from './table-view.ts';
-import { type RowsRequest, type ScanRequest, TableViews, type ViewsRequest } from './table-views.ts';
+import { columnsToRead, type RowsRequest, type ScanRequest, TableViews, type ViewsRequest } from './table-views.ts';
 
 export interface StatementTablesOptions {
   readonly tables: TableList;
@@ -198,8 +198,11 @@ export class StatementTables {
     query?: RowQuery,
   ): Promise<DescribedTables> {
     const used = usedColumns(statement);
-    const views = await this.#describedViews(tenant, statement.tables, { used, signal }, query);
-    const tables = views.map((view) => announcedTable(view, used));
+    const whole = await this.#describedViews(tenant, statement.tables, { used, signal }, query);
+    const tables = whole.map((view) => announcedTable(view, used));
+    // As in the query itself. DuckDB takes longer to bind the hundreds of columns of a signal than to run a small query.
+    const isWhole = used.areAll || describesOnly(statement);
+    const views = isWhole ? whole : whole.map((view) => ({ ...view, read: columnsToRead(view, { statement, used }) }));
     const stored = statement.storedViews.map(({ name, query }) => ({ name, sql: query.sql }));
     return { views, announcement: { tables, views: stored } };
   }

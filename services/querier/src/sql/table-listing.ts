@@ -32,9 +32,9 @@ export class TableListing {
   }
 
   /** A table or view that can't be read is listed with its columns in the catalog. */
-  async of(tenant: string, withSandbox: WithSandbox, signal: AbortSignal): Promise<ListedTable[]> {
+  async of(tenant: string, withSandbox: WithSandbox, signal: AbortSignal, wanted?: string): Promise<ListedTable[]> {
     const { list, tables } = this.#options;
-    return currentListing(await list.list(tenant), {
+    return currentListing(await list.list(tenant, wanted), {
       ofSignal: (name) => tables.currentColumns(tenant, name, signal).catch(unlessFault),
       ofView: (name, version) => {
         const describe = () => withSandbox((sandbox) => this.#describeView(sandbox, tenant, name, signal));

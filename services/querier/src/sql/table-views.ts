@@ -194,7 +194,11 @@ function restrictionOf(policy: Policy, view: TableView, statement: CheckedStatem
 const announcedIn = ({ announcement }: RowsRequest, table: string): AnnouncedTable | undefined =>
   announcement?.tables.find(({ name }) => name === table);
 
-function columnsToRead(view: TableView, { statement, used }: ScanRequest): ReadColumns {
+/** The columns of a table that a statement can use. */
+export function columnsToRead(
+  view: TableView,
+  { statement, used }: Pick<ScanRequest, 'statement' | 'used'>,
+): ReadColumns {
   const [complete] = statement.ruleTimeMs === undefined ? [view] : withAbsentAttributes(statement, [view]);
   return readColumnsOf(statement, used, complete!);
 }

@@ -33,7 +33,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
   };
   /** The metadata of a table. Undefined if it doesn't exist. */
   const tableOf = async (name: string, context: CallContext) =>
-    (await tables(sourceOf(flights, context), tenant, context.signal)).find((table) => table.name === name);
+    (await tables(sourceOf(flights, context), tenant, context.signal, name)).find((table) => table.name === name);
 
   const planned = async (descriptor: FlightDescriptor, context: CallContext): Promise<QueryPlan> => {
     const sql = statementOf(descriptor);

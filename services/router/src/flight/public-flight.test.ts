@@ -52,7 +52,7 @@ describe('flights by path and command', () => {
     expect(info.endpoints[0]!.expirationTime!.getTime()).toBeGreaterThan(Date.now());
     expect(rows(await all(client.doGet(info.endpoints[0]!.ticket)))).toBe(2);
     expect(actions).toEqual([
-      ['tables', { tenant }],
+      ['tables', { tenant, wanted: 'traces' }],
       ['describe', { tenant, sql: 'SELECT * FROM "traces"' }],
     ]);
     expect(tickets).toEqual([{ kind: 'sql', tenant, sql: 'SELECT * FROM "traces"', queryId: expect.any(String) }]);

@@ -61,12 +61,17 @@ export async function cancelEverywhere(
   return outcomes.length > 0 && outcomes.every(({ status }) => status === 'fulfilled');
 }
 
-/** The tables of a tenant as SQL sees them. */
-export async function tables(source: QuerierSource, tenant: string, signal: AbortSignal): Promise<QuerierTable[]> {
+/** The tables of a tenant as SQL sees them. With `wanted`, all but that table may be left out. */
+export async function tables(
+  source: QuerierSource,
+  tenant: string,
+  signal: AbortSignal,
+  wanted?: string,
+): Promise<QuerierTable[]> {
   const selectors = source.account && selectorsOf(source.account, tenant);
   const found = await (selectors
     ? runAction(source, listRestrictedTables, { tenant, selectors }, { signal })
-    : runAction(source, listTenantTables, { tenant }, { signal }));
+    : runAction(source, listTenantTables, { tenant, wanted }, { signal }));
   return found.map(({ schema, ...table }) => ({ ...table, columns: schemaOfText(schema) }));
 }
 

@@ -1,6 +1,7 @@
 // SQL over HTTP, with the rights and limits of Flight SQL. docs/query/sql.md describes it.
 
 import { Readable } from 'node:stream';
+import { selectorsOf } from '@signaldb/access';
 import { recordBatchOf } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
 import { GrpcError, Metadata } from '@signaldb/grpc';
@@ -47,6 +48,10 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   });
 }
 
+/** Statements that begin like this aren't described before they run, because running them reports the same errors. */
+const queryStart = /^from\s/i;
+const writeStart = /^(insert|update|delete|merge|truncate|create|alter|drop)\s/i;
+
 /** Whether a statement is a query. A querier's parser decides, unless it begins with SELECT. */
 const reads = async (source: QuerierSource, tenant: string, sql: string, signal: AbortSignal): Promise<boolean> =>
   /^select\s/i.test(sql) || Boolean((await describe(source, tenant, sql, signal)).schema);
@@ -61,7 +66,7 @@ async function respond(options: SqlApiOptions, request: FastifyRequest, reply: F
   let isWhole = false;
   for (let bytes = 0; bytes < heldBytesMax && !isWhole;) {
     const { value = '', done = false } = await chunks.next();
-    held.push(Buffer.from(value));
+    held.push(typeof value === 'string' ? Buffer.from(value) : value);
     bytes += held.at(-1)!.length;
     isWhole = done;
   }
@@ -119,8 +124,9 @@ async function run(options: SqlApiOptions, request: FastifyRequest, reply: Fasti
   const header = (name: string) => one(request.headers, name);
   const tenant = singleTenant(request);
   const sql = statementOf(request);
-  // An INSERT isn't described first, because running it reports the same errors.
-  if (!/^insert\s/i.test(sql) && (await reads(source, tenant, sql, signal)))
+  // The description tells an account with selectors why it can't write.
+  const isWrite = writeStart.test(sql) && !selectorsOf(accountOf(request), tenant);
+  if (queryStart.test(sql) || (!isWrite && (await reads(source, tenant, sql, signal))))
     return rowsOf(source, sqlTicket(tenant, { sql }), { signal, allowPartial: allowsPartial(header), onPartial });
   const metadata = new Metadata();
   for (const name in request.headers) if (name.startsWith('x-signaldb-')) metadata.set(name, header(name) ?? '');

@@ -70,6 +70,12 @@ describe('the tables of a tenant', () => {
     expect((await list('new')).map(({ name }) => name)).toEqual(everyones.sort());
   });
 
+  it('are only the wanted one, if the caller names it', async () => {
+    const wanted = (name: string) => querier.call(listTenantTables, { tenant: 'default', wanted: name });
+    for (const name of ['My Orders', 'traces']) expect(await wanted(name)).toEqual([await tableOf(name)]);
+    expect(await wanted('none')).toEqual([]);
+  });
+
   it('have the columns that queries answer', async () => {
     for (const name of ['traces', 'logs', 'My Orders', ...builtinViews.map((view) => view.name)]) {
       const told = schemaOf(await tableOf(name));

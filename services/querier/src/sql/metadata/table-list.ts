@@ -56,11 +56,11 @@ export class TableList {
     return [...new Set([...signalTables.map(({ name }) => name), ...own.filter((name) => !isStagedName(name))])];
   }
 
-  /** All tables by name, the built-in views, and those of the catalog. */
-  async list(tenant: string): Promise<ListedTable[]> {
+  /** All tables by name, the built-in views, and those of the catalog. With `wanted`, only that table. */
+  async list(tenant: string, wanted?: string): Promise<ListedTable[]> {
     const { reader, isRestricted } = this.#options;
     const names = isRestricted ? signalTables.map(({ name }) => name) : await this.names(tenant);
-    const overviews = await reader.overview(tenant, names.sort());
+    const overviews = await reader.overview(tenant, names.filter((name) => name === (wanted ?? name)).sort());
     const tables = overviews.map((table): ListedTable => {
       const isWritable = signalTableOf(table.name) === undefined;
       return {
@@ -71,6 +71,7 @@ export class TableList {
         isWritable,
       };
     });
+    if (wanted !== undefined) return tables;
     const taken = new Set(tables.map(({ name }) => name.toLowerCase()));
     const views = builtinViews.filter(({ name }) => !taken.has(name)).flatMap((view) => listedView(view, tables));
     for (const { name } of views) taken.add(name);

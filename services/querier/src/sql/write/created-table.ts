@@ -11,8 +11,8 @@ import { runText, targetName, targetSql } from './write-text.ts';
 
 /** SQL that describes the target table: a row for each column and constraint. */
 const targetInspection = `
-  SELECT column_name AS name, data_type AS type, is_nullable AS nullable, column_default AS text, NULL::VARCHAR[] AS columns
-  FROM (FROM duckdb_columns() WHERE table_name = ${quoteLiteral(targetName)} ORDER BY column_index)
+  SELECT name, type, NOT "notnull" AS nullable, dflt_value AS text, NULL::VARCHAR[] AS columns
+  FROM pragma_table_info(${quoteLiteral(targetSql)})
   UNION ALL
   SELECT NULL, constraint_type, NULL, constraint_text, constraint_column_names
   FROM duckdb_constraints() WHERE table_name = ${quoteLiteral(targetName)}`;

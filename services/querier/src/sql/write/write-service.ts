@@ -124,8 +124,7 @@ export class WriteService {
     await checkTableName(sandbox, statement);
     const existing = await findNamed(statement, tenant, this.#options);
     if (isNothingToDo(statement, existing)) yield planMessage({ action: 'none' });
-    else if (ticket.isLocked === false && (await this.#readsOwnTable(sandbox, tenant, statement, existing)))
-      yield planMessage({ action: 'lock', table: existing! });
+    else if (ticket.isLocked === false && isChange(statement)) yield planMessage({ action: 'lock', table: existing! });
     else if (statement.kind === 'DROP_TABLE') yield planMessage({ action: 'drop_table', table: existing! });
     else if (statement.kind === 'DROP_VIEW') yield planMessage({ action: 'drop_view', table: existing! });
     else if (statement.kind === 'CREATE_VIEW') {
@@ -149,27 +148,18 @@ export class WriteService {
       const params = ticket.parameters === undefined ? [[]] : decodeParameterRows(ticket.parameters, statement.sql);
       if (statement.kind === 'CREATE_TABLE_AS' && params.length > 1)
         throw new GrpcError(Status.INVALID_ARGUMENT, 'CREATE TABLE AS takes one row of parameters');
-      yield* this.#rows({ sandbox, tenant, statement, existing, params, outcome, signal });
+      const query = await this.#query(sandbox, tenant, statement);
+      // Rows that are computed from the table's own rows could undo another write.
+      if (ticket.isLocked === false && existing !== undefined && query?.tables.includes(existing))
+        yield planMessage({ action: 'lock', table: existing });
+      else yield* this.#rows({ sandbox, tenant, statement, existing, params, outcome, signal }, query);
     }
   }
 
-  /** Whether the statement replaces rows by others that it computes from them, so that it could undo another write. */
-  async #readsOwnTable(
-    sandbox: Sandbox,
-    tenant: string,
-    statement: WriteStatement,
-    existing: string | undefined,
-  ): Promise<boolean> {
-    if (isChange(statement)) return true;
-    if (existing === undefined || (statement.kind !== 'INSERT' && statement.kind !== 'CREATE_TABLE_AS')) return false;
-    return (await this.#query(sandbox, tenant, statement))?.tables.includes(existing) ?? false;
-  }
-
   /** Answers with the plan and the rows to write. */
-  async *#rows(write: RowWrite): AsyncGenerator<FlightMessage> {
-    const { sandbox, tenant, statement, params } = write;
+  async *#rows(write: RowWrite, query: CheckedStatement | undefined): AsyncGenerator<FlightMessage> {
+    const { tenant, params } = write;
     const { sessions } = this.#options;
-    const query = await this.#query(sandbox, tenant, statement);
     using started =
       query &&
       (await sessions.start(
@@ -214,14 +204,14 @@ export class WriteService {
     return { plan: { ...target.plan, table: existing! }, rows: inserted };
   }
 
-  /** The query of the statement, after checking that it only reads. */
+  /** The query of the statement, after checking that it only reads. Undefined if there is nothing to check. */
   async #query(
     sandbox: Sandbox,
     tenant: string,
-    { sql, query }: Pick<InsertStatement, 'sql' | 'query'>,
+    { sql, query, isLiteral }: Pick<InsertStatement, 'sql' | 'query' | 'isLiteral'>,
     view?: string,
   ): Promise<CheckedStatement | undefined> {
-    if (query.length === 0) return undefined;
+    if (query.length === 0 || isLiteral) return undefined;
     const text = onlyPieces(sql, query);
     const checked = await this.#options.statements.readQuery(sandbox, tenant, text, { view });
     if (checked.isExplain || checked.sql.length !== text.length)

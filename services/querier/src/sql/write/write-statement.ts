@@ -4,6 +4,7 @@
 import { blankText, isWord, type Token, tokensOf } from '@signaldb/duckdb/syntax';
 import type { CopiedText } from '../statement/copied-text.ts';
 import { AlterReader, type AlterStatement } from './alter-statement.ts';
+import { isLiteralRows } from './literal-rows.ts';
 import { StatementCursor, type TextRange, type WrittenTable } from './statement-cursor.ts';
 
 interface Common {
@@ -49,6 +50,8 @@ export interface InsertStatement extends Common {
   readonly clauses: CopiedText;
   /** The parts of the text that form its query. Empty for DEFAULT VALUES. */
   readonly query: readonly TextRange[];
+  /** Set if the query needs no check. See `isLiteralRows`. */
+  readonly isLiteral?: true;
   /**
    * The row of VALUES, if the query consists only of one row and all of its parameters are `?`. Several rows of
    * parameters can then be combined.
@@ -200,7 +203,8 @@ class Reader extends StatementCursor {
     const row = insert === 0 ? this.#valuesRow() : undefined;
     const body = this.#queryFrom(this.at, this.tokens.length);
     const query = insert === 0 ? [body] : [{ start: 0, end: this.tokens[insert]!.start }, body];
-    return { ...common, query, ...(row && { row }) };
+    const isLiteral = insert === 0 && isLiteralRows(this.sql.slice(body.start, body.end));
+    return { ...common, query, ...(row && { row }), ...(isLiteral && { isLiteral }) };
   }
 
   /** @param verb the index of the first word, which may follow a WITH clause */

@@ -3,7 +3,13 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
 import type { CopiedText } from '../statement/copied-text.ts';
 import type { AlterStatement } from './alter-statement.ts';
-import type { CreateAsStatement, CreateStatement, CreateViewStatement, InsertStatement } from './write-statement.ts';
+import {
+  type CreateAsStatement,
+  type CreateStatement,
+  type CreateViewStatement,
+  type InsertStatement,
+  onlyPieces,
+} from './write-statement.ts';
 
 /** The temporary table that statements write to. Users' tables can't have this name. */
 export const targetName = 'signaldb target';
@@ -27,12 +33,12 @@ interface Piece extends CopiedText {
 
 /**
  * The text contains only what was checked: our own words, clauses without comments, and the query that DuckDB's parser
- * has accepted.
+ * has accepted, or rows of literals.
  * @param query the checked query of the statement, at its position in the text
  */
 export function runText(
   statement: CreateStatement | CreateAsStatement | CreateViewStatement | AlterStatement | InsertStatement,
-  query = '',
+  query = statement.kind === 'INSERT' && statement.isLiteral ? onlyPieces(statement.sql, statement.query) : '',
 ): RunText {
   const { sql: original, kind, table, clauses } = statement;
   const ours = (text: string): Piece => ({ text, start: table.start, isOurs: true });
