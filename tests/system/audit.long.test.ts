@@ -104,7 +104,7 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
       expect((await call(other, `DELETE /api/queries/${query!.id}`)).status).toBe(404);
     }
     if (processes === 'one') {
-      expect(await queries(admin, 'list')).toMatch(/ada +default +[\d.]+ s +sales +sql +SELECT sum/);
+      expect(await queries(admin, 'list')).toMatch(/ada +default +[\d.]+ s +- +sales +sql +SELECT sum/);
       await queries(admin, 'cancel', String(query!.id));
     } else await call(admin, `DELETE /api/queries/${query!.id}`);
     expect(await response).toEqual({ status: 499, text: 'the query was cancelled' });
