@@ -12,7 +12,7 @@ export interface SupervisorOptions extends Omit<ManagedOptions, 'stepBytesMax'> 
 
 /** Changes wake the supervisor. This is for what has failed, and for new tenants. */
 const intervalMs = 5000;
-const stepBytes = { min: 256 << 10, max: 8 << 20 };
+const stepBytesMin = 256 << 10;
 
 /** Runs the pipelines that fall to this runner by rendezvous hashing, and stops the others. */
 export class Supervisor {
@@ -73,7 +73,7 @@ export class Supervisor {
   #start(record: PipelineRecord): ManagedPipeline {
     const stepBytesMax = () => {
       const steps = [...this.pipelines.values()].reduce((sum, { monitors }) => sum + monitors.size, 0);
-      return Math.max(stepBytes.min, Math.min(stepBytes.max, this.#options.bytesMax / steps));
+      return Math.max(stepBytesMin, this.#options.bytesMax / steps);
     };
     const pipeline = new ManagedPipeline(record, { ...this.#options, stepBytesMax });
     this.pipelines.set(pipeline.key, pipeline);

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { jsonRows } from '@signaldb/pipeline';
 import { localQueries } from '../testing/local-queries.ts';
-import { aggregatesOf, isMergeable } from './aggregates.ts';
+import { aggregatesOf, areMergeable, mayRead } from './aggregates.ts';
 
 const queries = localQueries();
 const rows = 'SELECT nullif(range, 3) AS a, range % 3 AS part FROM range(8)';
@@ -18,7 +18,7 @@ it.each([
   'bit_or(a)',
   'count(*) FILTER (a IN (SELECT 1))',
 ])('the parts of %s merge to its value for all rows', async (text) => {
-  expect(await isMergeable(queries, text)).toBe(true);
+  expect(await areMergeable(queries, [text])).toEqual([true]);
   const columns = aggregatesOf('x', text)!;
   const parts = `SELECT ${columns.map(({ name, ofRows }) => `${ofRows} AS ${name}`)} FROM (${rows}) GROUP BY part`;
   const sql = `SELECT (SELECT ${columns[0]!.merged} FROM (${parts})) = (SELECT ${text}\nFROM (${rows})) AS same`;
@@ -39,5 +39,15 @@ it.each([
   'sum(a), 1',
   'sum(a',
 ])('a rollup rejects %s', async (text) => {
-  expect(await isMergeable(queries, text)).toBe(false);
+  expect(await areMergeable(queries, ['count(*)', text])).toEqual([true, false]);
+});
+
+it.each([
+  ['count(*)', []],
+  ['sum(PRICE) FILTER ("a ""b" = 1)', ['Price', 'a "b']],
+  ["max(COLUMNS('no.*'))", ['Price', 'a "b', 'note']],
+  ['max(input::VARCHAR)', ['Price', 'a "b', 'note']],
+  ['max(#2)', ['Price', 'a "b', 'note']],
+])('%s may read %j', (text, columns) => {
+  expect(['Price', 'a "b', 'note'].filter((column) => mayRead([text], column))).toEqual(columns);
 });

@@ -1,7 +1,7 @@
 // The aggregates of a rollup. Each can be computed from its results for parts of the rows, so late rows can be added.
 import { quoteIdentifier, type TreeNode, tokensOf } from '@signaldb/duckdb/syntax';
 import type { Queries } from '../tables/query.ts';
-import { plainSelectOf } from './sql-syntax.ts';
+import { plainSelectsOf } from './sql-syntax.ts';
 
 /** A column of a rollup's table. */
 export interface Aggregate {
@@ -16,10 +16,14 @@ const functions = ['count', 'count_if', 'sum', 'min', 'max', 'avg', 'bool_and', 
 
 export const aggregateAdvice = `write one call of ${functions.join(', ')}, such as "count(*) FILTER (WHERE status_code = 2)". DISTINCT and quantiles can't take late rows: count by bucket instead`;
 
-/** Whether SQL is one call, without anything that keeps its results for parts of the rows from being merged. */
-export async function isMergeable(queries: Pick<Queries, 'all'>, text: string): Promise<boolean> {
-  const [call, second] = ((await plainSelectOf(queries, `SELECT ${text}\nFROM input`))?.select_list ??
-    []) as TreeNode[];
+/** Whether each SQL text is one call, without anything that keeps its results for parts of the rows from being merged. */
+export async function areMergeable(queries: Pick<Queries, 'all'>, texts: readonly string[]): Promise<boolean[]> {
+  const selects = texts.map((text) => `SELECT ${text}\nFROM input`);
+  return (await plainSelectsOf(queries, selects)).map(isMergeable);
+}
+
+function isMergeable(select: TreeNode | undefined): boolean {
+  const [call, second] = (select?.select_list ?? []) as TreeNode[];
   if (
     call?.class !== 'FUNCTION' ||
     second ||
@@ -53,4 +57,13 @@ export function aggregatesOf(name: string, text: string): Aggregate[] | undefine
   const parts = [plain(`${name}_sum`, 'sum'), count(`${name}_count`, 'count')] as const;
   const mean = (form: 'ofRows' | 'merged') => `(${parts[0][form]})::DOUBLE / nullif(${parts[1][form]}, 0)`;
   return [{ name, ofRows: mean('ofRows'), merged: mean('merged') }, ...parts];
+}
+
+/** SQL that reads columns without naming them: by a pattern, by their position, or as a whole row. */
+const unnamed = /\b(columns|input)\b|#/;
+
+/** Whether some aggregates may read a column. */
+export function mayRead(texts: readonly string[], column: string): boolean {
+  const text = texts.join('\n').toLowerCase();
+  return unnamed.test(text) || text.includes(column.toLowerCase().replaceAll('"', '""'));
 }

@@ -1,17 +1,33 @@
+import { recordBatchOf } from '@signaldb/flight';
 import { type Batch, noRows, type StepContext, withoutBadRows } from '@signaldb/pipeline';
 import type { RecordBatch } from 'apache-arrow';
 import { isQueryFault, type Queries } from '../tables/query.ts';
 
+interface QueryStep {
+  readonly queries: Queries;
+  readonly context: StepContext;
+  /** Whether the query may read a column. The others aren't sent to the querier. Default: all are. */
+  readonly isRead?: (column: string) => boolean;
+}
+
 /** Runs a query with a batch as the table `input`. Rows on which it fails go to the dead letters. */
 export async function queryBatch(
-  { queries, context }: { readonly queries: Queries; readonly context: StepContext },
+  { queries, context, isRead = () => true }: QueryStep,
   { eventType, rows: all }: Batch,
   sqlOf: (rows: RecordBatch) => string,
   emit: (rows: RecordBatch) => Promise<void>,
 ): Promise<void> {
   let isValid: Promise<unknown> | undefined;
+  const read = all.schema.fields.flatMap(({ name }, i) => (isRead(name) ? [i] : []));
+  const selected = ({ schema, data, numRows }: RecordBatch) =>
+    recordBatchOf(
+      schema.selectAt(read),
+      read.map((i) => data.children[i]!),
+      numRows,
+    );
   await withoutBadRows(all, {
-    async work(input) {
+    async work(part) {
+      const input = read.length > 0 && read.length < part.numCols ? selected(part) : part;
       for await (const rows of queries.rowsIfComplete({ sql: sqlOf(input), inputs: { input } })) await emit(rows);
     },
     async reasonOf(error) {

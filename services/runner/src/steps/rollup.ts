@@ -23,7 +23,7 @@ import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
 import { Queries } from '../tables/query.ts';
 import { keyOf, TableOutput } from '../tables/table-output.ts';
-import { type Aggregate, aggregateAdvice, aggregatesOf, isMergeable } from './aggregates.ts';
+import { type Aggregate, aggregateAdvice, aggregatesOf, areMergeable, mayRead } from './aggregates.ts';
 import { queryBatch } from './batch-query.ts';
 import { allowDuplicates, retention, userTable } from './output-config.ts';
 import { every, followsCalendar, timeZone, windowSql } from './windows.ts';
@@ -78,9 +78,10 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
       throw new PermanentError(
         `it sends totals again and again, which "${next.id}" would add up. Give both rollups the same input`,
       );
-    for (const [name, text] of Object.entries(step.config.aggregates))
-      if (!(await isMergeable(new Queries(host, context), text)))
-        throw new PermanentError(`config.aggregates.${name}: ${aggregateAdvice}`);
+    const { aggregates } = step.config;
+    const mergeable = await areMergeable(new Queries(host, context), Object.values(aggregates));
+    const wrong = Object.keys(aggregates).find((_, i) => !mergeable[i]);
+    if (wrong !== undefined) throw new PermanentError(`config.aggregates.${wrong}: ${aggregateAdvice}`);
     const metadata = await loadTable(host.catalog, context.tenant, step.config.table);
     if (metadata && followsCalendar(step.config)) await checkStoredWindows(new Queries(host, context), step.config);
     return new Rollup(step, context, host, metadata && keyOf(metadata));
@@ -149,7 +150,9 @@ class Rollup implements Processor {
   }
 
   async process(batch: Batch): Promise<void> {
-    const step = { queries: this.#queries, context: this.#context };
+    const { time, by, aggregates } = this.#config;
+    const texts = [...[time, ...by].map(quoteIdentifier), ...Object.values(aggregates)];
+    const step = { queries: this.#queries, context: this.#context, isRead: (name: string) => mayRead(texts, name) };
     await queryBatch(step, batch, ({ schema }) => this.#groupSql(schema), this.aggregation.add);
   }
 

@@ -14,16 +14,16 @@ const beyondRow = ['SUBQUERY', 'WINDOW', 'PARAMETER'];
 
 type Asker = Pick<Queries, 'all'>;
 
-/** The syntax tree of `SELECT … FROM input WHERE …`. Undefined for any other SQL. */
-export async function plainSelectOf(queries: Asker, sql: string): Promise<TreeNode | undefined> {
-  const { batches } = await queries.all({ sql: `SELECT json_serialize_sql(${quoteLiteral(sql)})::VARCHAR` });
+/** The syntax tree of each `SELECT … FROM input WHERE …`. Undefined for any other SQL. */
+export async function plainSelectsOf(queries: Asker, texts: readonly string[]): Promise<(TreeNode | undefined)[]> {
+  const trees = texts.map((sql, i) => `json_serialize_sql(${quoteLiteral(sql)})::VARCHAR AS tree_${i}`);
+  const { batches } = await queries.all({ sql: `SELECT ${trees.join(', ')}` });
+  return texts.map((_, i) => plainSelectIn(batches[0]!.getChildAt(i)!.get(0)));
+}
+
+function plainSelectIn(json: string): TreeNode | undefined {
   // DuckDB writes infinite constants in a form that isn't JSON.
-  const { statements = [] } = JSON.parse(
-    batches[0]!
-      .getChildAt(0)!
-      .get(0)
-      .replace(/:-?(Infinity|NaN)\b/g, ':null'),
-  );
+  const { statements = [] } = JSON.parse(json.replace(/:-?(Infinity|NaN)\b/g, ':null'));
   const tree: TreeNode | undefined = statements.length === 1 ? statements[0].node : undefined;
   if (!tree || !isPlainSelect(tree)) return undefined;
   const { table_name: table, schema_name: schema } = tree.from_table as TreeNode;
@@ -41,7 +41,7 @@ export const withInput = (query: string, input: string): string =>
 export async function isRowWise(queries: Asker, query: string, empty: Query, column: string): Promise<boolean> {
   const end = [...tokensOf(query)].findLast(({ text }) => text !== ';')?.end;
   try {
-    const tree = await plainSelectOf(queries, query);
+    const [tree] = await plainSelectsOf(queries, [query]);
     if (!tree || [...nodesOf(tree)].some((node) => beyondRow.includes(node.class ?? ''))) return false;
     const from = tree.from_table as TreeNode;
     // The binder looks each function up in DuckDB's catalog, also within macros. It rejects this order beside an aggregate.

@@ -16,6 +16,8 @@ export const sqlProcessor: ProcessorType<z.output<typeof config>, RunnerHost> = 
   name: 'sql',
   description: 'a query on each batch, which is the table "input"; it may look rows up in other tables',
   config,
+  // With bounds, the query scans another table for each batch.
+  batchBytesMax: ({ config }) => (config.bounds === undefined ? undefined : 12 << 20),
   async open({ config: { query, bounds } }, context, host) {
     const queries = new Queries(host, context);
     const sqlOf = (rows: RecordBatch) => (bounds === undefined ? query : withBounds(query, rows, bounds));

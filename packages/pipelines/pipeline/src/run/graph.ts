@@ -27,7 +27,7 @@ import {
   permissionsOf,
   typeOf,
 } from '../spec/wiring.ts';
-import { Inbox } from './inbox.ts';
+import { batchesPerInbox, Inbox } from './inbox.ts';
 import { lettersOf, type Rejection } from './letters.ts';
 import { StepMonitor } from './monitor.ts';
 import { sliceRows } from './rows.ts';
@@ -85,6 +85,8 @@ interface Output {
 }
 
 const parallelBatches = 4;
+/** A component can receive this in one message, with gRPC's usual limit. */
+const defaultBatchBytesMax = (8 << 20) / batchesPerInbox;
 const closeMsMax = 15_000;
 
 export class Graph<Host> {
@@ -241,13 +243,15 @@ export class Graph<Host> {
   }
 
   #createNode(step: StepSpec, saved: SavedSchemas | undefined): Node {
-    const { monitors, stepBytesMax } = this.#options;
+    const { monitors, stepBytesMax, types } = this.#options;
+    const batchBytesMax = typeOf(step, types).batchBytesMax?.(step) ?? defaultBatchBytesMax;
     const monitor = monitors.get(step.id) ?? new StepMonitor(() => new ArrowMeter());
     const inbox = new Inbox({
       batchSize: step.arrow.batchSize || Number.POSITIVE_INFINITY,
       waitMs: step.performance.batchAccumulationTimeout,
       atOnce: step.role === 'processor' && step.performance.parallelConversion ? parallelBatches : 1,
-      bytesMax: () => stepBytesMax() / (step.arrow.memoryOptimization ? 4 : 1),
+      bytesMax: () =>
+        Math.min(stepBytesMax(), batchesPerInbox * batchBytesMax) / (step.arrow.memoryOptimization ? 4 : 1),
       handle: (batch, earlier) => this.#handle(node, batch, earlier),
       fail: (error) => this.#fail(node, error),
       signal: this.signal,

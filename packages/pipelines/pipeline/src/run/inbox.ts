@@ -20,6 +20,9 @@ export interface InboxOptions {
   readonly signal: AbortSignal;
 }
 
+/** How many batches of the greatest size an inbox holds. */
+export const batchesPerInbox = 3;
+
 /** The rows that wait for a step. It joins and divides them into batches, and hands these over in order. */
 export class Inbox {
   readonly #options: InboxOptions;
@@ -55,7 +58,7 @@ export class Inbox {
       this.#filling.rows += part.numRows;
       this.#filling.bytes += partBytes;
       this.#bytes += partBytes;
-      if (this.#filling.rows >= batchSize || this.#filling.bytes >= bytesMax() / 3) this.#cut();
+      if (this.#filling.rows >= batchSize || this.#filling.bytes >= bytesMax() / batchesPerInbox) this.#cut();
     }
     while (this.#bytes > bytesMax()) await orAborted(this.#room.next, signal);
   }

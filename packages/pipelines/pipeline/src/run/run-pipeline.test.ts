@@ -14,6 +14,7 @@ import {
   type StepType,
 } from '../spec/step.ts';
 import { StepMonitor } from './monitor.ts';
+import { stringRows } from './rows.ts';
 import { newRunState, runPipeline, type SavedProgress } from './run-pipeline.ts';
 
 const logger = createLogger({ level: 'silent' });
@@ -29,6 +30,8 @@ interface Steps {
   readonly processor?: () => Processor;
   readonly sink: (id: string) => Sink;
   readonly config?: object;
+  readonly batchBytesMax?: number | undefined;
+  readonly stepBytesMax?: number;
 }
 
 /** A source, a processor and the sinks `a` and `b`. `store` stands for the control plane. */
@@ -37,7 +40,12 @@ function run(steps: Steps, store: { saved?: SavedProgress; onSave?: () => void }
   const passing: Processor = { process: (batch, emit) => emit(batch) };
   const types: StepType[] = [
     { ...base, role: 'source', canReplay: () => true, open: async () => steps.source() },
-    { ...base, role: 'processor', open: async () => steps.processor?.() ?? passing },
+    {
+      ...base,
+      role: 'processor',
+      batchBytesMax: () => steps.batchBytesMax,
+      open: async () => steps.processor?.() ?? passing,
+    },
     { ...base, role: 'sink', delivery: () => 'exactly once', open: async ({ id }) => steps.sink(id) },
   ];
   const step = (id: string, ...inputs: string[]) => ({ id, type: 'test', inputs, config: steps.config ?? {} });
@@ -50,7 +58,7 @@ function run(steps: Steps, store: { saved?: SavedProgress; onSave?: () => void }
     ...{ spec, types, logger, host: undefined, tenant: 't', pipelineId: 'id', epoch: 1, baseDir: '', replayThrough: 0 },
     signal: new AbortController().signal,
     monitors: new Map(spec.steps.map(({ id }) => [id, new StepMonitor(() => new ArrowMeter())])),
-    stepBytesMax: () => 1000,
+    stepBytesMax: () => steps.stepBytesMax ?? 1000,
     state: newRunState(),
     saved: store.saved,
     async save(progress) {
@@ -149,6 +157,32 @@ describe('runPipeline', () => {
     expect([written, [...sizes]]).toEqual([4000, [40]]);
     expect(aheadMax).toBeLessThan(700); // Two inboxes of 250 rows, and the batches on their way.
   });
+
+  it.each([
+    [undefined, 100 << 20, 4],
+    [12 << 20, 100 << 20, 1],
+    [12 << 20, 12 << 20, 3],
+  ])(
+    'with batches of %s bytes and %i bytes for the step, joins 12 MiB to %i',
+    async (batchBytesMax, stepBytesMax, count) => {
+      const rows = stringRows([['text', ['x'.repeat(1 << 20)]]]);
+      let batches = 0;
+      await run({
+        source: () => ({
+          poll: async (from) => (from ? 'ended' : 'ready'),
+          async read(_, emit) {
+            for (let i = 0; i < 12; i++) await emit({ eventType: arrowBatchType, rows });
+            return 'end';
+          },
+        }),
+        processor: () => ({ process: async () => void batches++ }),
+        sink: tables().sink,
+        config: { performance: { batch_accumulation_timeout: '1m' } },
+        ...{ batchBytesMax, stepBytesMax },
+      });
+      expect(batches).toBe(count);
+    },
+  );
 
   it('keeps the order of batches that are processed at once', async () => {
     let [running, runningMax] = [0, 0];
