@@ -19,6 +19,7 @@ import {
   labelsText,
   type Missing,
   type Notice,
+  readAhead,
   type Source,
   type Window,
 } from './source.ts';
@@ -34,6 +35,13 @@ const earliestMs = 1e11;
 
 interface Read extends Window {
   readonly matchers: readonly LabelMatcher[];
+}
+
+/** What the source has for a read, or for a part of its time. */
+interface Response {
+  readonly part: Window;
+  readonly progress: number;
+  readonly series: readonly ReadSeries[];
 }
 
 type Overlaps = ReadonlyMap<string, Overlap>;
@@ -88,24 +96,29 @@ export function prometheusSource(source: Server, target: Server, match = '{__nam
     return findOverlaps(parts.flat(), stored, await isExternal());
   }
 
-  async function* batchesOf(
-    read: Read,
-    progress: number,
+  async function* responsesTo(reads: readonly Read[]): AsyncGenerator<Response> {
+    for (const [i, read] of reads.entries()) {
+      const progress = (i + 1) / reads.length;
+      yield* inHalves(read, async (part) => ({ part, progress, series: await seriesOf(read.matchers, part) }));
+    }
+  }
+
+  async function* batchOf(
+    { part, progress, series }: Response,
     recorded: ReadonlySet<string>,
   ): AsyncGenerator<Batch | Notice> {
-    const ask = async (part: Window) => ({ part, series: await seriesOf(read.matchers, part) });
-    for await (const { part, series } of inHalves(read, ask)) {
-      const names = [...new Set(series.map(nameOf))].filter((name) => recorded.has(name));
-      const overlaps = await overlapsOf(names, part);
-      const wanted = series.map((one) => {
-        const overlap = overlaps.size > 0 ? overlaps.get(seriesKey(one.labels)) : undefined;
-        const indexes = [...one.times.keys()].filter((i) => !overlap || !isRecordedAt(overlap, one.times[i]!));
-        return { series: one, indexes, overlap };
-      });
-      for (const { series: one, overlap } of wanted) if (overlap) yield { notice: overlapText(nameOf(one), overlap) };
-      const rows = wanted.reduce((sum, { indexes }) => sum + indexes.length, 0);
-      if (rows > 0) yield { rows, progress, findMissing: () => findMissing(target, wanted, part) };
-    }
+    const names = [...new Set(series.map(nameOf))].filter((name) => recorded.has(name));
+    const overlaps = await overlapsOf(names, part);
+    const wanted = series.map((one) => {
+      const key = seriesKey(one.labels);
+      const overlap = overlaps.get(key);
+      const all = one.times.map((_, i) => i);
+      const indexes = overlap ? all.filter((i) => !isRecordedAt(overlap, one.times[i]!)) : all;
+      return { series: one, key, indexes, overlap };
+    });
+    for (const { series: one, overlap } of wanted) if (overlap) yield { notice: overlapText(nameOf(one), overlap) };
+    const rows = wanted.reduce((sum, { indexes }) => sum + indexes.length, 0);
+    if (rows > 0) yield { rows, progress, findMissing: () => findMissing(target, wanted, part) };
   }
 
   /** The metric leaves out the samples that arrived out of order and aren't in a block yet. */
@@ -131,7 +144,7 @@ export function prometheusSource(source: Server, target: Server, match = '{__nam
     oldestMs,
     async *read(window) {
       const [reads, recorded] = [await plan(window), await recordedNames(target)];
-      for (const [i, read] of reads.entries()) yield* batchesOf(read, (i + 1) / reads.length, recorded);
+      for await (const response of readAhead(responsesTo(reads))) yield* batchOf(response, recorded);
     },
   };
 }
@@ -165,6 +178,7 @@ async function seriesByName(
 /** The samples of a series that SignalDB should have. */
 interface Wanted {
   readonly series: ReadSeries;
+  readonly key: string;
   readonly indexes: readonly number[];
   readonly overlap: Overlap | undefined;
 }
@@ -175,9 +189,10 @@ async function findMissing(target: Server, wanted: readonly Wanted[], window: Wi
     wanted.map(({ series }) => nameOf(series)),
     window,
   );
-  const missing = wanted.flatMap(({ series, indexes, overlap }) => {
-    const known = new Set(stored.get(seriesKey(series.labels)));
-    const lacking = indexes.filter((i) => !known.has(series.times[i]!));
+  const missing = wanted.flatMap(({ series, key, indexes, overlap }) => {
+    // Offsets are small integers, which a set finds several times as fast as Unix times.
+    const known = new Set(stored.get(key)?.map((timeMs) => timeMs - window.startMs));
+    const lacking = indexes.filter((i) => !known.has(series.times[i]! - window.startMs));
     return lacking.length > 0 ? [{ series, indexes: lacking, overlap }] : [];
   });
   const markers = missing.flatMap(({ series, indexes, overlap }) =>

@@ -1,7 +1,7 @@
 // Prometheus' remote read, with the response type SAMPLES: https://prometheus.io/docs/prometheus/latest/querying/remote_read_api/
 // Its series have the same encoding as those of remote write 1.0. So samples, stale markers and native histograms are
 // passed on byte for byte.
-import { decompressSnappy, WireReader, WireWriter, writeLabel } from '@signaldb/otlp';
+import { decompressSnappy, WireReader, WireWriter } from '@signaldb/otlp';
 import type { Matcher } from '@signaldb/promql';
 import { readInteger, valuesOf } from './protobuf.ts';
 import type { Server } from './server.ts';
@@ -13,6 +13,8 @@ export type LabelMatcher = Pick<Matcher, 'name' | 'operator' | 'value'>;
 export interface ReadSeries {
   readonly labels: ReadonlyMap<string, string>;
   readonly encoded: Buffer;
+  /** Where the labels' fields begin and end in `encoded`. Adjacent ones are one range. */
+  readonly labelRanges: readonly (readonly [start: number, end: number])[];
   /** Each sample's Unix time in milliseconds, and where its field begins and ends in `encoded`. */
   readonly times: readonly number[];
   readonly starts: readonly number[];
@@ -71,6 +73,7 @@ function readRequest(matchers: readonly LabelMatcher[], { startMs, endMs }: Wind
 /** Parses a series of remote read or remote write, and leaves out the samples outside of the window. */
 export function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSeries {
   const labels = new Map<string, string>();
+  const labelRanges: [number, number][] = [];
   const [times, starts, ends]: [number[], number[], number[]] = [[], [], []];
   const wire = new WireReader(encoded);
   while (wire.pos < wire.size) {
@@ -83,9 +86,10 @@ export function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSe
     }
     const end = wire.length(wire.size) + wire.pos;
     if (timeField === undefined) {
-      const label = encoded.subarray(wire.pos, end);
-      labels.set(valuesOf(label, 1).join(''), valuesOf(label, 2).join(''));
-      wire.pos = end;
+      labels.set(...readLabel(encoded, wire, end));
+      const last = labelRanges.at(-1);
+      if (last?.[1] === start) last[1] = end;
+      else labelRanges.push([start, end]);
       continue;
     }
     const timeMs = readInteger(wire, end, timeField);
@@ -95,17 +99,31 @@ export function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSe
     starts.push(start);
     ends.push(end);
   }
-  return { labels, encoded, times, starts, ends };
+  return { labels, encoded, labelRanges, times, starts, ends };
+}
+
+/** Reads the message that lies between `wire.pos` and `end`. */
+function readLabel(encoded: Buffer, wire: WireReader, end: number): [name: string, value: string] {
+  const label: [string, string] = ['', ''];
+  while (wire.pos < end) {
+    const tag = wire.tag(end);
+    if (tag === 0x0a || tag === 0x12) {
+      const length = wire.length(end);
+      label[(tag >>> 3) - 1] = encoded.toString('utf8', wire.pos, wire.pos + length);
+      wire.pos += length;
+    } else wire.skip(tag, end);
+  }
+  return label;
 }
 
 /** Encodes some samples of each series, given by their indexes, as requests of remote write 1.0. */
 export function* writeRequests(chosen: readonly (readonly [ReadSeries, readonly number[]])[]): Generator<Uint8Array> {
   const out = new WireWriter();
   let samples = 0;
-  for (const [{ labels, encoded, starts, ends }, indexes] of chosen) {
+  for (const [{ labelRanges, encoded, starts, ends }, indexes] of chosen) {
     for (let next = 0; next < indexes.length;) {
       const series = out.open(1);
-      for (const [name, value] of labels) writeLabel(out, Buffer.from(name), Buffer.from(value));
+      for (const [start, end] of labelRanges) out.raw(encoded.subarray(start, end));
       const isFull = (more = 0) => samples >= requestSamples || out.length + more >= requestBytes;
       do {
         // Samples that follow each other in the response are copied together.

@@ -33,12 +33,16 @@ interface Run {
   readonly expiry: Expiry;
   readonly lacking: Origins;
   written: number;
+  /** When the next request may be written, by `performance.now`. */
+  dueMs: number;
 }
 
 /** SignalDB's tables are partitioned by hour, so the rows of a window go into one file. */
 const hourMs = 3_600_000;
 /** A sender that writes to both systems has usually delivered a row after this time. */
 const deliveryMs = 60_000;
+/** The time between two batches counts as a pause of the writes, up to this much. */
+const creditMsMax = 1000;
 const problemsShown = 10;
 
 /** @throws Error with cause and remedy if the import can't go on, or if SignalDB lacks rows at its end or won't keep them */
@@ -49,7 +53,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const expiry = await checkRetention({ ...options, startMs: state.startMs, isContinued: saved !== undefined });
   const blindSpots = (await source.blindSpots?.()) ?? {};
   checkLookback(source, blindSpots, state.doneMs);
-  const run: Run = { state, blindSpots, expiry, lacking: new Origins(), written: 0 };
+  const run: Run = { state, blindSpots, expiry, lacking: new Origins(), written: 0, dueMs: 0 };
   const save = () => dryRun || writeCheckpoint(stateFile, state);
   save();
   const continued = saved ? `, continuing at ${timeText(state.doneMs)}` : '';
@@ -125,7 +129,7 @@ async function copyWindow(options: ImportOptions, run: Run, window: Window): Pro
         sent,
         missing,
         reason = 'they were acknowledged, but queries don’t find them',
-      } = await copyBatch(options, batch);
+      } = await copyBatch(options, run, batch);
       if (missing.rows > 0) note(`SignalDB lacks ${numberText(missing.rows)} ${source.noun}: ${reason}`);
       run.lacking.add(missing.origins);
       run.written += sent - missing.rows;
@@ -165,7 +169,7 @@ async function waitForSenders({ source, target, progress }: ImportOptions, { end
   await pause(waitMs);
 }
 
-async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOptions, batch: Batch) {
+async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOptions, run: Run, batch: Batch) {
   const before = await batch.findMissing();
   const sent = before.rows;
   if (sent === 0 || dryRun) return { sent, missing: before, reason: 'this is a dry run' };
@@ -175,10 +179,12 @@ async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOpt
     const startedMs = performance.now();
     const rejected = await writeRows(target, source, request);
     reason ??= rejected;
-    // The pause leaves at least half of an acceptor's time to live writes.
+    // The pauses leave at least half of an acceptor's time to live writes.
     const tookMs = performance.now() - startedMs;
-    const dueMs = rowsPerSecondMax ? (1000 * sent) / all.length / rowsPerSecondMax - tookMs : 0;
-    await pause(Math.max(Math.min(tookMs, 1000), dueMs));
+    run.dueMs = Math.max(run.dueMs, startedMs - creditMsMax) + tookMs + Math.min(tookMs, 1000);
+    const limitMs = rowsPerSecondMax ? (1000 * sent) / all.length / rowsPerSecondMax - tookMs : 0;
+    const pauseMs = Math.max(run.dueMs - performance.now(), limitMs);
+    if (pauseMs > 0) await pause(pauseMs);
   }
   // This query waits until the writer has the rows. So an import is never more than one batch ahead of the writer.
   return { sent, missing: await batch.findMissing(), reason };

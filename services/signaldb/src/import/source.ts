@@ -88,6 +88,16 @@ export async function* inHalves<T>(window: Window, ask: (part: Window) => Promis
   yield result;
 }
 
+/** Fetches the next item while the caller works on one. */
+export async function* readAhead<T>(items: AsyncIterator<T>): AsyncGenerator<T> {
+  for (let next = await items.next(); !next.done;) {
+    const following = items.next();
+    following.catch(() => {}); // It is awaited when the caller is back.
+    yield next.value;
+    next = await following;
+  }
+}
+
 /** Labels as a selector of PromQL or LogQL. */
 export const labelsText = (labels: Iterable<readonly [string, string]>): string =>
   `{${[...labels].map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
