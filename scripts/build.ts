@@ -65,12 +65,9 @@ const separatePrograms: Plugin = {
 await build({
   ...options,
   plugins: [directImports, separatePrograms, lazyHttp, englishZod],
-  entryPoints: {
-    ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
-    'sql-process': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'sql-process.ts'),
-    'row-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'row-thread.ts'),
-    'window-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'window-thread.ts'),
-  },
+  entryPoints: isForTests
+    ? Object.fromEntries(services.map((name) => [name, mainOf(name)]))
+    : { main: mainOf(service) },
 });
 
 if (isForTests || service === 'signaldb')
@@ -84,11 +81,22 @@ if (isForTests || service === 'signaldb')
     ),
   );
 
-const writerThreads = [
-  join(root, 'packages', 'storage', 'side-files', 'src', 'encode-worker.ts'),
-  join(root, 'services', 'writer', 'src', 'side-files', 'job-worker.ts'),
+const threadsAndProcesses = [
+  'packages/query/sql-sandbox/src/sql-process.ts',
+  'packages/query/sql-sandbox/src/row-thread.ts',
+  'packages/query/sql-sandbox/src/window-thread.ts',
+  'packages/storage/side-files/src/encode-worker.ts',
+  'services/writer/src/side-files/job-worker.ts',
 ];
-for (const path of writerThreads) await build({ ...options, entryPoints: [path], plugins: [withoutUnusedFiles] });
+await Promise.all(
+  threadsAndProcesses.map((path) =>
+    build({
+      ...options,
+      entryPoints: [join(root, path)],
+      plugins: [directImports, withoutUnusedFiles, lazyHttp, englishZod],
+    }),
+  ),
+);
 
 if (isForTests || service === 'querier' || service === 'signaldb')
   writeFileSync(join(target, bundleName), (await bundleWorker()).code);
