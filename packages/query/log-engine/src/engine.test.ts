@@ -1,8 +1,10 @@
 // What queries read, and their limits. `random-queries.long.test.ts` checks their answers.
+import { availableParallelism } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, jest, test } from '@jest/globals';
 import type { RowGroup } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import { PageReader } from '@signaldb/parquet/scan';
 import { countLogs } from './explore/index.ts';
 import { evaluateMetric, type MetricOptions } from './metric/evaluate-metric.ts';
 import { type SearchOptions, searchLogs } from './search/search-logs.ts';
@@ -129,6 +131,21 @@ test('a scan of lines reads their pages, and no column', async () => {
   expect((await metric(query, { groups })).series[0]!.values[0]).toBe(numbers.reduce((a, b) => a + b));
   expect(reads).toEqual([]);
   expect(await search('{app=~".+"} | logfmt | n < 4098', { groups })).toEqual([4097, 4096, 4095]);
+});
+
+test('scans at the same time keep their own lines while another core decompresses pages', async () => {
+  // A clock that stands makes no wait too long, and is past any pause of an earlier test.
+  using _ = jest.spyOn(performance, 'now').mockReturnValue(1e9);
+  const starts = [10_000, 30_000];
+  const files = await Promise.all(starts.map((from) => storeLines([linesOf('a', from, 16_000)], 'file')));
+  const sum = async (groups: LogGroup[]) =>
+    (await metric('sum(sum_over_time({app="a"} | logfmt | unwrap n [1m]))', { groups })).series[0]!.values[0];
+  using ahead = jest.spyOn(PageReader.prototype, 'decompressAhead');
+  expect(await Promise.all([...files.map(sum), search('{app="a"} |= "n=1000"', { groups: files[0]! })])).toEqual([
+    ...starts.map((from) => 16_000 * from + (16_000 * 15_999) / 2),
+    [10_009, 10_008, 10_007],
+  ]);
+  expect(ahead.mock.results.some(({ value }) => value !== undefined)).toBe(availableParallelism() > 1);
 });
 
 test('pages of lines end with their service, unless they would be short', async () => {

@@ -1,4 +1,4 @@
-import type { PageReader, SchemaLeaf } from '@signaldb/parquet/scan';
+import type { PageAhead, PageReader, SchemaLeaf } from '@signaldb/parquet/scan';
 
 /** For each element, the number of its value in `Values`; 0 is null. */
 export type Codes = Uint8Array | Uint16Array | Uint32Array;
@@ -75,6 +75,8 @@ export type Columns = ReadonlyMap<string, Column>;
 export interface TextPage {
   readonly from: number;
   readonly to: number;
+  /** Begins its decompression in the background, if that pays. Its column is then valid until the disposal. */
+  decompressAhead(): PageAhead | undefined;
   /**
    * Decodes its rows. `memory` returns a buffer of at least that size, and the column is valid for as long as the buffer
    * doesn't change. Throws ParquetError.

@@ -38,27 +38,32 @@ export function textPagesOf(stored: StoredTextPages): TextPage[] {
   return locations.map(({ offset, compressed_page_size: size, first_row_index: from }, i) => {
     const to = locations[i + 1]?.first_row_index ?? endRow;
     const start = offset - locations[0]!.offset;
+    let reader: PageReader<Leaf> | undefined;
+    function withReader<T>(use: (reader: PageReader<Leaf>) => T): T {
+      try {
+        reader ??= readerOf(stored, bytes.subarray(start, start + size), to - from);
+        return use(reader);
+      } catch (error) {
+        throw errorInColumn(stored, error);
+      }
+    }
     return {
       from,
       to,
-      decode: (memory) => decodePage(stored, bytes.subarray(start, start + size), to - from, memory),
+      decompressAhead: () => withReader((pages) => pages.decompressAhead(0)),
+      decode: (memory) => withReader((pages) => decodePage(pages, memory)),
     };
   });
 }
 
-function decodePage(
-  { leaf, codec, uri }: StoredTextPages,
-  bytes: Uint8Array,
-  rows: number,
-  memory: (size: number) => Buffer,
-): Column {
-  try {
-    const pages = new PageReader(leaf, { codec, bytes: [bytes], rows });
-    if (pages.count !== 1 || pages.dictionary) throw new ParquetError('an offset index does not name its pages');
-    const sink = leaf.type!.sink!(pages.uncodedLevels);
-    const elements = decodeElements(pages, 0, sink, memory);
-    return new DecodedColumn(sink.finish(), elements, []);
-  } catch (error) {
-    throw errorInColumn({ leaf, uri }, error);
-  }
+function readerOf({ leaf, codec }: StoredTextPages, bytes: Uint8Array, rows: number): PageReader<Leaf> {
+  const pages = new PageReader(leaf, { codec, bytes: [bytes], rows });
+  if (pages.count !== 1 || pages.dictionary) throw new ParquetError('an offset index does not name its pages');
+  return pages;
+}
+
+function decodePage(pages: PageReader<Leaf>, memory: (size: number) => Buffer): Column {
+  const sink = pages.leaf.type!.sink!(pages.uncodedLevels);
+  const elements = decodeElements(pages, 0, sink, memory);
+  return new DecodedColumn(sink.finish(), elements, []);
 }

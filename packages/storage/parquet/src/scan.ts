@@ -6,7 +6,7 @@ export { decodeDelta } from './decode/delta.ts';
 export { decodeHybrid, unpack } from './decode/hybrid.ts';
 export { type ListLevel, type SchemaLeaf, schemaLeaves } from './decode/leaves.ts';
 export { PageBytes } from './decode/page-bytes.ts';
-export { levelsMax, PageReader, type StoredPages } from './decode/page-reader.ts';
+export { levelsMax, type PageAhead, PageReader, type StoredPages } from './decode/page-reader.ts';
 export { type DataPage, encodingOf, isCoded, isFlat } from './decode/pages.ts';
 export { ScratchInts } from './decode/scratch.ts';
 export { hasCodedStretches, Stretches } from './decode/stretches.ts';

@@ -15,6 +15,7 @@ export interface Portion {
   readonly rows: Rows;
   /** The lines are valid until those of the next portion of the query are read. */
   readonly decode: () => Lines;
+  readonly decompressAhead: TextPage['decompressAhead'];
 }
 
 /** Divides the rows of a part by its pages. */
@@ -28,8 +29,39 @@ export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPag
       codes.set(own.subarray(first + from - page.from, first + to - page.from), from);
       return { codes, values: column.values as TextValues, isInOrder: column.isIdentity };
     };
-    return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode };
+    const { decompressAhead } = page;
+    return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode, decompressAhead };
   });
+}
+
+/** Has the next pages of a scan decompressed on another core. */
+export class PagesAhead {
+  readonly #portions: readonly Pick<Portion, 'decompressAhead'>[];
+  /** The jobs of the current portion and of those after it. */
+  readonly #jobs: ReturnType<Portion['decompressAhead']>[] = [];
+  #current = -1;
+
+  constructor(portions: readonly Pick<Portion, 'decompressAhead'>[]) {
+    this.#portions = portions;
+  }
+
+  /** Goes to the next portion, which ends the lines of the last one. @param isAhead whether later ones will be needed */
+  next(isAhead: boolean): Promise<void> | undefined {
+    const jobs = this.#jobs;
+    jobs.shift()?.[Symbol.dispose]();
+    this.#current++;
+    jobs[0] ??= undefined;
+    while (isAhead) {
+      const job = this.#portions[this.#current + jobs.length]?.decompressAhead();
+      if (!job) break;
+      jobs.push(job);
+    }
+    return jobs[0]?.ready();
+  }
+
+  [Symbol.dispose](): void {
+    for (const job of this.#jobs.splice(0)) job?.[Symbol.dispose]();
+  }
 }
 
 /** The length of each line. They stay in the cache long after the lines, which take fifty times as much. */

@@ -9,7 +9,7 @@ import { markByLabels, planForGroup } from './filters/label-tests.ts';
 import { filterLines, openImplied } from './filters/line-filter.ts';
 import { candidatesOf, clausesForGroup, searchesLines } from './filters/search-clauses.ts';
 import { compileLineSearch, type LineSearch } from './filters/search-lines.ts';
-import { type Portion, portionsOf, readLinePages } from './line-pages.ts';
+import { PagesAhead, type Portion, portionsOf, readLinePages } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import { openAhead } from './open-ahead.ts';
 import type { Plan } from './plan.ts';
@@ -119,7 +119,11 @@ async function* narrow(
   const inOrder =
     options.narrowsRange && portions.length > fewPages ? await byTime(portions as Portion[], part, run) : portions;
   let implied: Awaited<ReturnType<typeof openImplied>>[] | undefined;
-  for (let { rows, decode } of direction === 'backward' ? inOrder.reverse() : inOrder) {
+  if (direction === 'backward') inOrder.reverse();
+  using ahead = pages && new PagesAhead(inOrder as Portion[]);
+  for (let { rows, decode } of inOrder) {
+    // A search that has enough lines skips most pages.
+    await ahead?.next(!options.narrowsRange || isWithin(group.times, range()));
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
     let lines: Lines | undefined;

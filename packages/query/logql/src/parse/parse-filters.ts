@@ -5,7 +5,7 @@ import { anyOf, createMatcher, listLengthMin, type Matcher, Regexp } from '@sign
 import { joinBalanced } from '@signaldb/query-kit/syntax';
 import type { LabelFilter, LineFilter, LineTest } from '../ast.ts';
 import { finderOf } from '../values/find-text.ts';
-import { compileIpRange } from '../values/ip.ts';
+import { compileIpRange, prefixOfRange } from '../values/ip.ts';
 import { linePatternTest, parseLinePattern } from '../values/line-pattern.ts';
 import { createFilterMatcher, joinNeeds, needsOfRegexp, needsText } from '../values/regexp.ts';
 import { parseBytes, parseDuration, parseNumber, type Unit, unitReaders } from '../values/units.ts';
@@ -65,7 +65,10 @@ const regexpTest = (regexp: Regexp): LineTest => ({
 });
 
 function parseLineTest(tokens: Tokens, operator: LineFilter['operator']): LineTest {
-  if (isIpNext(tokens)) return { kind: 'ip', needs: undefined, ...parseIp(tokens, operator) };
+  if (isIpNext(tokens)) {
+    const range = parseIp(tokens, operator);
+    return { kind: 'ip', needs: needsText(prefixOfRange(range.text)), ...range };
+  }
   if (!tokens.take('label')) return parseTextTest(tokens, operator);
   tokens.expect('(');
   const name = tokens.symbol(1) === ',' ? tokens.string() : undefined;

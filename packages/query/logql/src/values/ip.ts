@@ -42,6 +42,15 @@ function rangeOf(text: string): readonly [bigint, bigint] | undefined {
   return [(first! >> free) << free, first! | ((1n << free) - 1n)];
 }
 
+/** What all IPv4 addresses of a range begin with, such as `10.1.`. IPv6 has several ways to write an address. */
+export function prefixOfRange(text: string): string {
+  const [first, last] = rangeOf(text)!;
+  let prefix = '';
+  for (let shift = 24n; first < firstIpv6 && shift >= 0n && first >> shift === last >> shift; shift -= 8n)
+    prefix += `${(first >> shift) & 255n}${shift > 0n ? '.' : ''}`;
+  return prefix;
+}
+
 /** A whole run of digits and dots with four numbers. An IPv4 address at the end of an IPv6 address is part of that one. */
 const ipv4Candidates = /\d{1,3}\.(?<!(?:\d\.+|::ffff:)\d{1,3}\.|\d{4}\.)\d{1,3}\.\d{1,3}\.\d{1,3}(?![\d.])/gi;
 const ipv6Candidates = /(?:::|[\da-f])[\da-f:.]*/gi;

@@ -17,6 +17,8 @@ const msPerCharacterMax = 0.005;
 /** Each match takes some time beside that for its characters. */
 const charactersPerMatch = 20;
 const firstPart = 1000;
+/** Reading the clock takes as long as a usual match. So after a match that is faster than this, only a sample is timed. */
+const [fastMsMax, sampleSize] = [0.02, 16];
 
 /** The time for which this thread had a processor. */
 function threadCpuMs(): number {
@@ -45,11 +47,16 @@ export function boundedMatches<T>(
   let readMs = nowMs;
   let spentMs = 0;
   let characters = 0;
+  /** The matches since the last timed one, and how many of them may go untimed. */
+  let [skipped, skippedMax] = [0, 0];
   const timed = (value: string): T => {
     const began = readMs();
     const result = matches(value);
-    spentMs += readMs() - began;
-    characters += value.length + charactersPerMatch;
+    const ms = readMs() - began;
+    spentMs += (skipped + 1) * ms;
+    characters += (skipped + 1) * (value.length + charactersPerMatch);
+    skipped = 0;
+    skippedMax = ms < fastMsMax && readMs === nowMs ? sampleSize - 1 : 0;
     if (spentMs <= spentMsMin || spentMs <= characters * msPerCharacterMax) return result;
     if (readMs === cpuMs) throw new SlowPatternError();
     // On a busy machine, the thread may only have waited for a processor. So the CPU time decides.
@@ -57,6 +64,11 @@ export function boundedMatches<T>(
     return timed(value);
   };
   return (value) => {
+    if (value.length > firstPart) skipped = 0;
+    else if (skipped < skippedMax) {
+      skipped++;
+      return matches(value);
+    }
     for (let length = firstPart; length < value.length / 4; length *= 4) timed(value.slice(0, length));
     return timed(value);
   };

@@ -1,7 +1,8 @@
 // Scans and compaction reach the pages of a column chunk only through this reader. It finds the dictionary and the page
 // of a row, and checks headers and checksums. Its callers differ in what they make of a page's values.
 import { ParquetError } from '../format/footer.ts';
-import { type PageHeader, type PageLocation, PageType } from '../format/format.ts';
+import { Codec, type PageHeader, type PageLocation, PageType } from '../format/format.ts';
+import { BackgroundZstd } from './background-zstd.ts';
 import { decompress, type PageMemory } from './decompress.ts';
 import { PageBytes } from './page-bytes.ts';
 import {
@@ -33,6 +34,12 @@ export interface StoredPages {
   readonly levels?: number | undefined;
   /** The offset index of these pages. Within lists, the headers don't say how many rows a page has. */
   readonly locations?: readonly PageLocation[] | undefined;
+}
+
+/** A page that another thread decompresses. Dispose of it when its values are no longer used. */
+export interface PageAhead extends Disposable {
+  /** After this, the page is opened without a decompression. */
+  ready(): Promise<void>;
 }
 
 /** Opens data pages by their numbers. It keeps no decompressed bytes, so scans can share it. Throws ParquetError. */
@@ -118,6 +125,23 @@ export class PageReader<Leaf extends LeafLevels = LeafLevels> {
     if (!this.dictionary) return new PageBytes(new Uint8Array(0));
     const { header, body } = verified(this.dictionary);
     return decompress(this.#codec, body, header.uncompressed_page_size, memory);
+  }
+
+  /** Begins to decompress a page in the background, if that pays. Only for a reader that no scans share. */
+  decompressAhead(number: number): PageAhead | undefined {
+    const page = this.#pages[number]!;
+    if (this.#codec !== Codec.ZSTD || page.header.data_page_header_v2) return undefined;
+    const job = BackgroundZstd.start(page.body, page.header.uncompressed_page_size);
+    if (!job) return undefined;
+    return {
+      async ready() {
+        page.raw = await job.result();
+      },
+      [Symbol.dispose]() {
+        page.raw = undefined;
+        job[Symbol.dispose]();
+      },
+    };
   }
 
   /** Decompresses a page, and decodes all its levels. */

@@ -15,6 +15,8 @@ export interface PlacedPage {
   readonly header: PageHeader;
   readonly body: Uint8Array;
   isVerified?: boolean;
+  /** The body of a page of version 1, if it is decompressed already. */
+  raw?: Buffer | undefined;
 }
 
 /**
@@ -54,7 +56,8 @@ export function placePages(bytes: Uint8Array): PlacedPage[] {
     const size = header.compressed_page_size;
     if (!(size >= 0 && end + size <= bytes.length)) throw new ParquetError('a page reaches beyond its column chunk');
     at = end + size;
-    if (header.type !== PageType.INDEX_PAGE) pages.push({ header, body: bytes.subarray(end, at), isVerified: false });
+    if (header.type !== PageType.INDEX_PAGE)
+      pages.push({ header, body: bytes.subarray(end, at), isVerified: false, raw: undefined });
   }
   return pages;
 }
@@ -102,9 +105,14 @@ export function splitPage(page: PlacedPage, codec: number, leaf: LeafLevels, mem
   return (page.header.data_page_header_v2 ? splitVersion2 : splitVersion1)(page, codec, leaf, memory);
 }
 
-function splitVersion1({ header, body }: PlacedPage, codec: number, leaf: LeafLevels, memory: PageMemory): PageParts {
+function splitVersion1(
+  { header, body, raw }: PlacedPage,
+  codec: number,
+  leaf: LeafLevels,
+  memory: PageMemory,
+): PageParts {
   const own = header.data_page_header!;
-  const values = decompress(codec, body, header.uncompressed_page_size, memory);
+  const values = raw ? new PageBytes(raw) : decompress(codec, body, header.uncompressed_page_size, memory);
   const repetition = leaf.maxRepetition > 0 ? skipLevels(values, own.repetition_level_encoding) : undefined;
   const definition = leaf.maxDefinition > 0 ? skipLevels(values, own.definition_level_encoding) : undefined;
   return { repetition, definition, values, valuesStart: values.at };
