@@ -132,7 +132,7 @@ test('metric queries', async () => {
   expect(answered).toBeGreaterThan(rounds / 5);
 }, 3_600_000);
 
-/** Pushes whose lines have whole seconds. Some of them repeat lines of earlier ones. */
+/** Pushes whose lines have whole seconds. Some of them repeat lines of earlier ones. Every fifth line occurs twice. */
 function randomPushes(): Stream[][] {
   const sent: Stream[] = [];
   const nextLine = (): Stream => {
@@ -141,7 +141,8 @@ function randomPushes(): Stream[][] {
     sent.push({ labels, entries: [[epochNs + BigInt(random(60)) * second, line, metadata]] });
     return sent.at(-1)!;
   };
-  return Array.from({ length: 12 }, () => Array.from({ length: Math.ceil(lineCount / 12) }, nextLine));
+  const nextPush = () => [...new Set(Array.from({ length: Math.ceil(lineCount / 12) }, nextLine))];
+  return Array.from({ length: 12 }, () => nextPush().flatMap((one) => (sent.indexOf(one) % 5 ? [one] : [one, one])));
 }
 
 test('no result depends on whether rows are in memory, committed or compacted, or were sent again', async () => {
@@ -152,14 +153,8 @@ test('no result depends on whether rows are in memory, committed or compacted, o
       form,
       lsns,
     );
-  const seen = new Set<string>();
-  const isNew = ({ labels, entries: [entry] }: Stream) => {
-    const [time, line, metadata] = entry!;
-    const key = JSON.stringify([labels, `${time}`, line, Object.entries(metadata!).sort()]);
-    return !seen.has(key) && Boolean(seen.add(key));
-  };
   const sentOnce = await storeRequests(
-    pushes.map((streams) => streams.filter(isNew)),
+    pushes.map((streams, i) => streams.filter((one) => !pushes.slice(0, i).some((earlier) => earlier.includes(one)))),
     'batch',
   );
   // Compaction joins files in any order, and a listing has them in any order.
