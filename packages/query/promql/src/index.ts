@@ -17,7 +17,7 @@ export { SampleRun } from './functions/sample-run.ts';
 export { haveOverlap, lifetimeOf } from './functions/senders.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';
 export { BucketsBuilder } from './histogram/buckets-builder.ts';
-export { type Buckets, bucketsOf, type Histogram, noBuckets } from './histogram/histogram.ts';
+export { type Buckets, bucketsOf, type Histogram, histogramOf, noBuckets } from './histogram/histogram.ts';
 export { regroup } from './histogram/layout.ts';
 export type { Expression } from './parse/ast.ts';
 export { parseQuery, parseSelector } from './parse/parse.ts';

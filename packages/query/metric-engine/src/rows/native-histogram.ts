@@ -1,7 +1,7 @@
 // Rows of the two tables of histograms as native histograms.
 import type { Column, Columns } from '@signaldb/columns';
 import type { Buckets, Histogram } from '@signaldb/promql';
-import { BucketsBuilder, noBuckets, regroup } from '@signaldb/promql';
+import { BucketsBuilder, histogramOf, noBuckets, regroup } from '@signaldb/promql';
 import { parseExactCounts, remoteWriteKeys } from '@signaldb/tables';
 import { countOf, entriesAt, integerAt, numberAt, numbersAt } from './cells.ts';
 import { type Metric, metadataPaths } from './metric.ts';
@@ -21,7 +21,7 @@ const otlpZeroThreshold = 1e-128;
 
 /** Merges buckets, so that `2 ** steps` of them become one. */
 function coarser(buckets: Buckets, steps: number): Buckets {
-  return steps <= 0 ? buckets : regroup(buckets, (fine) => Math.floor((fine - 1) / 2 ** steps) + 1);
+  return regroup(buckets, (fine) => Math.floor((fine - 1) / 2 ** steps) + 1);
 }
 
 /** The cells of one row at a time. A reader sets them, and then calls `take`. Null is 0. */
@@ -54,7 +54,9 @@ export class HistogramRow {
     const hint = isVerbatim ? this.#note(remoteWriteKeys.resetHint) : undefined;
     const exactText = isVerbatim ? this.#note(remoteWriteKeys.counts) : undefined;
     const exact = exactText ? parseExactCounts(exactText) : undefined;
-    return {
+    const positive = exact?.positive ?? this.#lastPositive;
+    const negative = exact?.negative ?? this.#lastNegative;
+    return histogramOf({
       schema: Math.min(scale, schemaMax),
       bounds: isCustom ? this.#boundsOf(metric) : undefined,
       // `not_reset` refers to the sample that was sent before, which need not be the previous one here.
@@ -63,9 +65,9 @@ export class HistogramRow {
       sum: this.sum,
       zeroThreshold: isVerbatim ? this.zeroThreshold : Math.max(this.zeroThreshold || 0, otlpZeroThreshold),
       zeroCount: exact ? exact.zeroCount : this.zeroCount,
-      positive: coarser(exact?.positive ?? this.#lastPositive, scale - schemaMax),
-      negative: coarser(exact?.negative ?? this.#lastNegative, scale - schemaMax),
-    };
+      positive: scale > schemaMax ? coarser(positive, scale - schemaMax) : positive,
+      negative: scale > schemaMax ? coarser(negative, scale - schemaMax) : negative,
+    });
   }
 
   #note(wanted: string): string | undefined {

@@ -1,7 +1,7 @@
 // Selectors: from stored samples to the steps of a query.
 import { filterSamples, type SampledSeries, Windows } from '../functions/range.ts';
 import { addSmoothed } from '../functions/range-modifiers.ts';
-import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
+import { type Histogram, histogramOf, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
 import type { InstantSelector, RangeSelector, Subquery, TimeShift } from '../parse/ast.ts';
 import { annotations } from '../vector/annotations.ts';
@@ -74,7 +74,18 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
     if (hint === 'unknown') hint = !previous ? firstHint : isReset(previous, histogram) ? 'reset' : 'not_reset';
     previous = histogram;
     const bounds = histogram.bounds && noBuckets.indexes;
-    return { ...histogram, bounds, hint, zeroThreshold: 0, zeroCount: 0, positive: noBuckets, negative: noBuckets };
+    const { schema, count, sum } = histogram;
+    return histogramOf({
+      schema,
+      bounds,
+      hint,
+      count,
+      sum,
+      zeroThreshold: 0,
+      zeroCount: 0,
+      positive: noBuckets,
+      negative: noBuckets,
+    });
   });
   return { ...series, histograms };
 }

@@ -1,6 +1,6 @@
 // The functions that measure change: rate, increase, delta, irate and idelta.
 import { add, divide, multiply, subtract } from '../histogram/arithmetic.ts';
-import { type Histogram, noBuckets } from '../histogram/histogram.ts';
+import { type Histogram, noBuckets, sameNumbers } from '../histogram/histogram.ts';
 import { areCompatible, haveDifferentBounds, isReset } from '../histogram/layout.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
@@ -171,12 +171,12 @@ export function checkCompatible({ frame, input }: Subject, histograms: readonly 
 
 /** Subtracts compatible histograms, and reports if that loses bounds. */
 export function difference({ frame }: Subject, last: Histogram, first: Histogram): Histogram {
-  if (haveDifferentBounds([last, first])) frame.annotate(annotations.reconciledBounds('subtraction'));
+  if (!sameNumbers(last.bounds, first.bounds)) frame.annotate(annotations.reconciledBounds('subtraction'));
   return subtract(last, first);
 }
 
 /** The change over a window of histograms. `resets` has the positions in the window that follow a counter reset. */
-function histogramChange(call: RangeCall, window: Histogram[], isCounter: boolean, resets: number[]) {
+function histogramChange(call: RangeCall, window: Histogram[], isCounter: boolean, resets: readonly number[]) {
   const last = window.at(-1)!;
   checkHints(call, isCounter ? window : [window[0]!, last], isCounter);
   // If the first sample is followed by a reset, it cancels out, and its layout must not affect the result.
@@ -211,11 +211,13 @@ function mixedChange(
   else {
     const firstSample = window[0]!;
     const firstCount = firstSample.count;
-    const positions = resets.filter((index) => index > from && index < to).map((index) => index - from);
+    const positions =
+      resets.length === 0 ? resets : resets.filter((index) => index > from && index < to).map((index) => index - from);
     let change = histogramChange(call, window, isCounter, positions);
     if (!change) return;
-    for (const [last, baseline] of isCounter && input.baselines ? replicaChanges<Histogram>(input, from, to) : [])
-      if (last !== baseline && areCompatible([change, baseline])) change = subtract(add(change, last), baseline);
+    if (isCounter && input.baselines)
+      for (const [last, baseline] of replicaChanges<Histogram>(input, from, to))
+        if (last !== baseline && areCompatible([change, baseline])) change = subtract(add(change, last), baseline);
     if (isFromZero) {
       const total = areCompatible([change, firstSample]) ? add(change, firstSample) : change;
       frame.add(windows.steps[first]!, { ...divide(total, seconds), hint: 'gauge' });

@@ -1,6 +1,6 @@
 // Arithmetic on histograms, bucket by bucket. Results have no empty buckets.
 import { BucketsBuilder } from './buckets-builder.ts';
-import { type Buckets, type Histogram, noBuckets, type ResetHint } from './histogram.ts';
+import { type Buckets, type Histogram, histogramOf, noBuckets, type ResetHint } from './histogram.ts';
 import { align, haveSameLayout } from './layout.ts';
 
 const builder = new BucketsBuilder();
@@ -12,7 +12,7 @@ function scaledBuckets(buckets: Buckets, factor: number, divisor: number): Bucke
 }
 
 function scaled(histogram: Histogram, factor: number, divisor: number): Histogram {
-  return {
+  return histogramOf({
     schema: histogram.schema,
     bounds: histogram.bounds,
     hint: factor < 0 || divisor < 0 ? 'gauge' : histogram.hint,
@@ -22,7 +22,7 @@ function scaled(histogram: Histogram, factor: number, divisor: number): Histogra
     zeroCount: histogram.bounds ? 0 : (histogram.zeroCount * factor) / divisor,
     positive: divisor === 0 ? noBuckets : scaledBuckets(histogram.positive, factor, divisor),
     negative: divisor === 0 ? noBuckets : scaledBuckets(histogram.negative, factor, divisor),
-  };
+  });
 }
 
 /** Multiplies all counts and the sum. A negative factor gives a gauge. */
@@ -57,7 +57,7 @@ export function addSigned(
   hint: ResetHint = commonHint(left.hint, right.hint),
 ): Histogram {
   if (!haveSameLayout(left, right)) [left, right] = align([left, right]) as [Histogram, Histogram];
-  return {
+  return histogramOf({
     schema: left.schema,
     bounds: left.bounds,
     hint,
@@ -67,7 +67,7 @@ export function addSigned(
     zeroCount: left.zeroCount + sign * right.zeroCount,
     positive: signedBuckets(left.positive, sign, right.positive),
     negative: signedBuckets(left.negative, sign, right.negative),
-  };
+  });
 }
 
 /** Whether some histograms follow a counter reset and others don't, so that their sum is no valid counter. */

@@ -1,5 +1,16 @@
 import { type Buckets, noBuckets } from './histogram.ts';
 
+/** A class, for the reason that `histogramOf` gives. */
+class Side implements Buckets {
+  readonly indexes: readonly number[];
+  readonly counts: readonly number[];
+
+  constructor(indexes: readonly number[], counts: readonly number[]) {
+    this.indexes = indexes;
+    this.counts = counts;
+  }
+}
+
 /**
  * Collects the buckets of one side after the other, without the empty ones. A side usually costs one flat array of
  * doubles, because the samples of a series seldom differ in their indexes.
@@ -26,6 +37,6 @@ export class BucketsBuilder {
     const { indexes } = similar;
     let same = 0;
     if (indexes.length === length) while (same < length && indexes[same] === own[same]) same++;
-    return { indexes: same === length ? indexes : own.slice(0, length), counts: this.#counts.slice(0, length) };
+    return new Side(same === length ? indexes : own.slice(0, length), this.#counts.slice(0, length));
   }
 }

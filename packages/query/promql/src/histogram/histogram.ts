@@ -29,6 +29,37 @@ export interface Histogram {
   readonly negative: Buckets;
 }
 
+class ConstructedHistogram implements Histogram {
+  readonly schema: number;
+  readonly bounds: Histogram['bounds'];
+  readonly hint: ResetHint;
+  readonly count: number;
+  readonly sum: number;
+  readonly zeroThreshold: number;
+  readonly zeroCount: number;
+  readonly positive: Buckets;
+  readonly negative: Buckets;
+
+  constructor(fields: Histogram) {
+    this.schema = fields.schema;
+    this.bounds = fields.bounds;
+    this.hint = fields.hint;
+    this.count = fields.count;
+    this.sum = fields.sum;
+    this.zeroThreshold = fields.zeroThreshold;
+    this.zeroCount = fields.zeroCount;
+    this.positive = fields.positive;
+    this.negative = fields.negative;
+  }
+}
+
+/**
+ * Creates a histogram in code that runs for each sample. If the first objects of a literal survive one collection, as a
+ * batch of samples does, V8 allocates all later ones in its old generation. They then keep their buckets alive until a
+ * full collection, which doubles a query's CPU time. V8 doesn't do that to the objects of a constructor.
+ */
+export const histogramOf = (fields: Histogram): Histogram => new ConstructedHistogram(fields);
+
 /** A bucket with its bounds. */
 export interface Bucket {
   readonly lower: number;

@@ -94,6 +94,11 @@ export function align(histograms: readonly Histogram[]): readonly Histogram[] {
 }
 
 function hasDecreased(before: Buckets, after: Buckets): boolean {
+  if (before.indexes === after.indexes) {
+    const { counts } = before;
+    for (let i = 0, later = after.counts; i < counts.length; i++) if (later[i]! < counts[i]!) return true;
+    return false;
+  }
   let j = 0;
   for (let i = 0; i < before.indexes.length; i++) {
     const index = before.indexes[i]!;
