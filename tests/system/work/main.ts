@@ -9,7 +9,7 @@ import type { Work } from './baseline.ts';
 import { countCollections } from './collections.ts';
 import { countWork, untilIdle } from './counter.ts';
 import { endStartup } from './fixed-machine.ts';
-import { queries, type Request, rowsPerRequest, writes } from './requests.ts';
+import { nativeQueries, nativeWrites, queries, type Request, rowsPerRequest, writes } from './requests.ts';
 
 const ports = [
   'acceptor-otlp-grpc',
@@ -63,6 +63,8 @@ function* steps(tenant: string, writesMax?: number): Generator<readonly [string,
   for (const [name, all] of Object.entries(writes)) yield [name, () => sendAll(tenant, all.slice(0, writesMax))];
   yield ['commit', () => writer.flush().then(untilIdle)];
   for (const [name, all] of Object.entries(queries)) yield [name, () => sendAll(tenant, all)];
+  yield ['native write', () => sendAll(tenant, nativeWrites.slice(0, writesMax))];
+  yield ['native PromQL', () => sendAll(tenant, nativeQueries)];
 }
 
 // When a query finds a write, all services are connected.
@@ -72,6 +74,7 @@ endStartup();
 await untilIdle();
 // Loading and compiling code isn't counted. Another tenant does that, so that no cache has the results.
 for (const [, step] of steps('warm-up', 2)) await step();
+await writer.flush().then(untilIdle);
 const counts: Record<string, Work> = {};
 for (const [name, step] of steps('counted')) counts[name] = await countWork(step);
 counts.collections = countCollections();

@@ -1,6 +1,7 @@
 // The requests whose work is counted. Their data is from the half hour before the fixed clock's time.
 import { protobufPush } from '@signaldb/loki-streams/testing/push-request';
 import { compressSnappy } from '@signaldb/otlp';
+import { encodeRemoteWrite, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { protobufHeaders } from '../../../bench/kit/sender.ts';
 import { logLine, logRequests } from '../../../bench/logs/lines.ts';
 import { scrapes } from '../../../bench/metrics/scrapes.ts';
@@ -98,3 +99,30 @@ export const queries: Readonly<Record<string, readonly Request[]>> = {
     sql('SELECT service_name, body FROM logs ORDER BY 2, 1 LIMIT 8000'),
   ],
 };
+
+/** Ten samples of each of 50 pods, with 30 buckets. */
+function nativeRequest(request: number): Uint8Array {
+  const indexes = Array.from({ length: 30 }, (_, i) => i - 20);
+  const series = Array.from({ length: rowsPerRequest / 10 }, (_, pod): SentSeries => {
+    const samples = Array.from({ length: 10 }, (_, i) => {
+      const step = 10 * request + i;
+      const counts = indexes.map((_, bucket) => (step + 1) * (1 + ((bucket + pod) % 4)));
+      const count = counts.reduce((sum, own) => sum + own);
+      return [startMs + 15_000 * step, { schema: 2, count, sum: count / 3, positive: { indexes, counts } }] as const;
+    });
+    return { labels: { __name__: 'latency_seconds', job: `job-${pod % 5}`, pod: `pod-${pod}` }, samples };
+  });
+  return encodeRemoteWrite(series, 1);
+}
+
+/** These follow the commit, so their queries read the writer's memory. */
+export const nativeWrites: readonly Request[] = posts(
+  '/api/v1/write',
+  Array.from({ length: requests }, (_, request) => nativeRequest(request)),
+  snappy,
+);
+
+export const nativeQueries: readonly Request[] = [
+  promql('histogram_quantile(0.9, sum by (job) (rate(latency_seconds[5m])))'),
+  promql('histogram_avg(rate(latency_seconds[5m]))'),
+];
