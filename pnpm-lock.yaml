@@ -191,9 +191,6 @@ importers:
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../packages/flight
-      '@signaldb/flight-sql':
-        specifier: workspace:*
-        version: link:../packages/flight-sql
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../packages/grpc
