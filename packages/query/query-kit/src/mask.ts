@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { countUpTo } from './sorted.ts';
 
 /** A byte for each row: 1 for selected rows, otherwise 0. */
 export type Mask = Uint8Array;
@@ -101,12 +102,17 @@ export function rowsOfElements(column: Column, elements: Mask): Mask {
   return column.lists.reduceRight((selected, offsets) => itemsWith(offsets, rowsIn(selected)), elements);
 }
 
-/** Takes time only for the given elements, which ascend, and for the items up to the last of them. */
+/** An element that is more than this many items further is found by a binary search. */
+const nearItemsMax = 16;
+
+/** Takes time only for the given elements, which ascend. */
 function itemsWith(offsets: Uint32Array, elements: Uint32Array): Mask {
   const items = new Uint8Array(offsets.length - 1);
   for (let i = 0, item = 0; i < elements.length; i++) {
     const element = elements[i]!;
     if (element < offsets[0]!) continue;
+    if (item + nearItemsMax < items.length && offsets[item + nearItemsMax]! <= element)
+      item = countUpTo(offsets, element, item + nearItemsMax) - 1;
     while (item < items.length && offsets[item + 1]! <= element) item++;
     if (item < items.length) items[item] = 1;
   }
