@@ -920,6 +920,9 @@ importers:
 
   packages/query/metric-engine:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/columns':
         specifier: workspace:*
         version: link:../../storage/columns

@@ -1,8 +1,9 @@
 // Single values of Arrow columns as bytes, and back. Numbers are big-endian, so their bytes sort as compaction sorts them.
 // Strings and lists begin with their length. A field within a list or struct that may be null begins with a flag.
+import { copyBytes } from '@signaldb/codecs';
 import { viewOf } from '@signaldb/query-kit';
 import { Data, type DataType, Type } from 'apache-arrow';
-import { Bytes, copyBytes } from './bytes.ts';
+import { Bytes } from './bytes.ts';
 
 const [BOOL, WORD, LONG, TEXT, LIST, STRUCT] = [0, 1, 2, 3, 4, 5] as const;
 const signBit = 1 << 31;

@@ -1,3 +1,4 @@
+import { copyBytes } from '@signaldb/codecs';
 import { HashIndex, hashBytes, sameBytes, withCapacity } from '@signaldb/hash';
 
 /** A buffer that grows at its end. Its views are replaced when it grows. */
@@ -41,12 +42,6 @@ export class Bytes {
     copyBytes(from, start, end, this.view, this.length);
     this.length += end - start;
   }
-}
-
-/** Most values are too short for `set` to be faster. */
-export function copyBytes(from: DataView, start: number, end: number, to: DataView, at: number): void {
-  for (; start + 4 <= end; start += 4, at += 4) to.setInt32(at, from.getInt32(start, true), true);
-  for (; start < end; start++, at++) to.setUint8(at, from.getUint8(start));
 }
 
 const seed = crypto.getRandomValues(new Int32Array(1))[0]!;
