@@ -1,5 +1,9 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
+import { WireWriter } from '../wire/writer.ts';
 import { type IntegerType, int32, int64, integer, readInteger, uint32, uint64 } from './json-integers.ts';
+import { messages } from './messages.ts';
+import { toJson } from './to-json.ts';
+import { writeJson } from './to-protobuf.ts';
 
 function read(json: unknown, type: IntegerType): string {
   try {
@@ -39,3 +43,15 @@ it.each([
   ['0x10', '"0x10" is not an integer'],
   [true, 'true is not an integer'],
 ])('reads %j as %s', (json, expected) => expect(read(json, uint64)).toBe(expected));
+
+it('converts the ids, times and enums of a span without a BigInt or a buffer', () => {
+  const span = { traceId: 'aF'.repeat(16), kind: 2, startTimeUnixNano: '1767225600000000001', droppedLinksCount: 3 };
+  const out = new WireWriter();
+  {
+    using bigints = jest.spyOn(globalThis, 'BigInt');
+    using buffers = jest.spyOn(Buffer, 'from');
+    writeJson(out, messages.span, span);
+    expect([bigints.mock.calls.length, buffers.mock.calls.length]).toEqual([0, 0]);
+  }
+  expect(toJson(messages.span, out.written)).toEqual({ ...span, traceId: 'af'.repeat(16) });
+});
