@@ -197,12 +197,13 @@ describe('several logs, tenants and tables', () => {
 
 describe('what does not fit the protocol', () => {
   const { batch } = spansOf([1]);
-  const header = { tenant: 'default', table_name: 'traces', first_lsn: 1, last_lsn: 1, runs: [[1, 2]] };
+  const header = { kind: 'batch', tenant: 'default', table_name: 'traces', first_lsn: 1, last_lsn: 1, runs: [[1, 2]] };
   it.each<[string, object | undefined, string]>([
     ['no metadata', undefined, 'without app_metadata'],
     ['an invalid header', { ...header, tenant: 'a/b' }, 'tenant'],
     ['runs of other rows', { ...header, runs: [[1, 3]] }, 'runs of 3 rows with a batch of 2'],
-    ['an opening again', { log_id: 'a', epoch: 1, acceptor_id: 'x' }, 'does not belong here'],
+    ['metrics without numbers', { ...header, table_name: 'metrics_gauge' }, 'has no numbering'],
+    ['an opening again', { kind: 'opening', log_id: 'a', epoch: 1, acceptor_id: 'x' }, 'does not belong here'],
   ])('%s is rejected', async (_name, metadata, message) => {
     const { client } = await harness.start();
     const stream = openStream(client, { logId: 'a', epoch: 1 });
