@@ -81,8 +81,8 @@ export class AdmitStage {
   /** Call this before a body is read. @throws Refusal if its sender is among the heaviest in an overload */
   check(write: Write): void {
     if (!this.#scheduler.isBusy || this.#isSpared(write)) return;
-    const { account, workClass } = this.#taskOf(write);
-    if (this.#scheduler.isOverloaded(account, waitMsMaxOf(workClass))) this.#reject(write);
+    const { flow, workClass } = this.#taskOf(write);
+    if (this.#scheduler.isOverloaded(flow, waitMsMaxOf(workClass))) this.#reject(write);
   }
 
   /** Call this before a body is converted. @throws Refusal if the tenant is beyond its rate limit */

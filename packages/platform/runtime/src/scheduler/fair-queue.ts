@@ -1,12 +1,12 @@
-import { type Account, compareAccounts } from './ledger.ts';
+import { compareFlows, type Flow } from './ledger.ts';
 
 /** Something that waits in a {@link FairQueue}. */
 export interface Queued {
-  readonly account: Account;
+  readonly flow: Flow;
   readonly sinceMs: number;
 }
 
-/** Has a line for each account. The account that has used the least goes first. */
+/** Has a line for each flow. The flow that has used the least goes first. */
 export class FairQueue<T extends Queued> {
   readonly #lines = new Map<unknown, T[]>();
 
@@ -14,31 +14,31 @@ export class FairQueue<T extends Queued> {
     return this.#lines.size === 0;
   }
 
-  /** What waits for an account, the oldest first. */
-  lineOf(account: Account): readonly T[] {
-    return this.#lines.get(account.at(-1)) ?? [];
+  /** What waits for a flow, the oldest first. */
+  lineOf(flow: Flow): readonly T[] {
+    return this.#lines.get(flow.at(-1)) ?? [];
   }
 
-  /** The sum of the weights of an account's class and of all classes that wait. */
-  weightWith(account: Account): number {
-    const classes = new Set([account[0]!]);
-    for (const line of this.#lines.values()) classes.add(line[0]!.account[0]!);
+  /** The sum of the weights of a flow's class and of all classes that wait. */
+  weightWith(flow: Flow): number {
+    const classes = new Set([flow[0]!]);
+    for (const line of this.#lines.values()) classes.add(line[0]!.flow[0]!);
     return [...classes].reduce((sum, { weight }) => sum + weight, 0);
   }
 
   add(item: T, goesFirst = false): void {
-    const line = this.#lines.get(item.account.at(-1));
+    const line = this.#lines.get(item.flow.at(-1));
     if (line) line.splice(goesFirst ? 0 : line.length, 0, item);
-    else this.#lines.set(item.account.at(-1), [item]);
+    else this.#lines.set(item.flow.at(-1), [item]);
   }
 
   /** Returns whether the item was waiting. */
   delete(item: T): boolean {
-    const line = this.#lines.get(item.account.at(-1)) ?? [];
+    const line = this.#lines.get(item.flow.at(-1)) ?? [];
     const index = line.indexOf(item);
     if (index < 0) return false;
     line.splice(index, 1);
-    if (line.length === 0) this.#lines.delete(item.account.at(-1));
+    if (line.length === 0) this.#lines.delete(item.flow.at(-1));
     return true;
   }
 
@@ -52,7 +52,7 @@ export class FairQueue<T extends Queued> {
     let best: T | undefined;
     for (const line of this.#lines.values()) {
       const item = line[0]!;
-      if ((!best || compareAccounts(item.account, best.account) < 0) && isWanted(item)) best = item;
+      if ((!best || compareFlows(item.flow, best.flow) < 0) && isWanted(item)) best = item;
     }
     return best;
   }

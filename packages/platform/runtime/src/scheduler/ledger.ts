@@ -1,4 +1,4 @@
-/** One step of an account's path, such as a tenant within a class. */
+/** One step of a flow's path, such as a tenant within a class. */
 interface Entry {
   readonly weight: number;
   /** Its use falls to 1/e within this time. */
@@ -8,8 +8,8 @@ interface Entry {
   level: number;
 }
 
-/** Whom work is charged to: a class, and within it ever smaller sources. */
-export type Account = readonly Entry[];
+/** A flow of fair queueing, to which work is charged: a class, and within it ever smaller sources. */
+export type Flow = readonly Entry[];
 
 /** A class soon gets its share back. A source is remembered for longer than it pauses before a retry. */
 const [classDecayMs, sourceDecayMs] = [300, 5000];
@@ -18,7 +18,7 @@ const forgottenBelowMs = 0.01;
 const useOf = ({ level, decayMs }: Entry, nowMs: number): number => Math.exp(level - nowMs / decayMs);
 
 /** Negative if `a` has used less than `b` where their paths part, and so goes first. */
-export function compareAccounts(a: Account, b: Account): number {
+export function compareFlows(a: Flow, b: Flow): number {
   for (let i = 0; i < a.length && i < b.length; i++) if (a[i] !== b[i]) return a[i]!.level - b[i]!.level || 0;
   return 0;
 }
@@ -29,7 +29,7 @@ export class Ledger {
   #sweptMs = 0;
 
   /** @param weight that of the class, which is the path's first name. Sources have equal weights */
-  account(path: readonly string[], weight = 1): Account {
+  flow(path: readonly string[], weight = 1): Flow {
     let entries = this.#classes;
     return path.map((name, depth) => {
       let entry = entries.get(name);
@@ -43,14 +43,13 @@ export class Ledger {
     });
   }
 
-  /** The time that an account has used in the last few seconds. */
-  recentMs(account: Account, nowMs: number): number {
-    return useOf(account.at(-1)!, nowMs);
+  /** The time that a flow has used in the last few seconds. */
+  recentMs(flow: Flow, nowMs: number): number {
+    return useOf(flow.at(-1)!, nowMs);
   }
 
-  charge(account: Account, ms: number, nowMs: number): void {
-    for (const entry of account)
-      entry.level = Math.log(useOf(entry, nowMs) + ms / entry.weight) + nowMs / entry.decayMs;
+  charge(flow: Flow, ms: number, nowMs: number): void {
+    for (const entry of flow) entry.level = Math.log(useOf(entry, nowMs) + ms / entry.weight) + nowMs / entry.decayMs;
     if (nowMs - this.#sweptMs < 10 * sourceDecayMs) return;
     this.#sweptMs = nowMs;
     for (const entry of this.#classes.values()) sweep(entry, nowMs);

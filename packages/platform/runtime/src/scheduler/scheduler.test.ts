@@ -186,7 +186,7 @@ it('is overloaded only for the heaviest sources of a class, and not by a stall',
     ['lines', 'b', 'flood'],
     ['samples', 'a', 'flood'],
   ];
-  const overloaded = () => paths.map((path) => scheduler.isOverloaded(taskFor(path).account, 1000));
+  const overloaded = () => paths.map((path) => scheduler.isOverloaded(taskFor(path).flow, 1000));
   source(paths[0]!, { clients: 80 });
   await host.run(100);
   host.work(5000);
@@ -223,7 +223,7 @@ it('holds a query when it turns heavy, counts no idle time, and ends it with its
 
 it('forgets only sources that have gone quiet', () => {
   const ledger = new Ledger();
-  const [quiet, busy] = [ledger.account(['c', 'quiet']), ledger.account(['c', 'busy'])];
+  const [quiet, busy] = [ledger.flow(['c', 'quiet']), ledger.flow(['c', 'busy'])];
   ledger.charge(quiet, 100, 0);
   ledger.charge(busy, 1, 60_000);
   expect([...busy[0]!.children.keys()]).toEqual(['busy']);

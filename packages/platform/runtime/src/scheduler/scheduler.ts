@@ -3,7 +3,7 @@ import { type Machine, thisMachine } from '../memory/default-budget.ts';
 import { CoreReserve, isThrottled } from './core-reserve.ts';
 import { FairQueue, type Queued } from './fair-queue.ts';
 import { type Host, threadHost } from './host.ts';
-import { type Account, compareAccounts, Ledger } from './ledger.ts';
+import { compareFlows, type Flow, Ledger } from './ledger.ts';
 
 /** Classes that all have work get the thread in the ratio of their weights, for `sliceMs` at a time. */
 export const workClasses = {
@@ -24,7 +24,7 @@ export type WorkClass = keyof typeof workClasses;
 
 /** Work that gets slices. */
 export interface Scheduled {
-  readonly account: Account;
+  readonly flow: Flow;
   /** Whether it may be throttled while the CPU is contended: see `CoreReserve`. */
   readonly mayBackOff: boolean;
   /** While this is false, it and the tasks behind it in its line are passed over. */
@@ -49,8 +49,8 @@ const stepMsMax = 100;
 const shortTurnMs = 8;
 const readyCheckMs = 10;
 
-/** Whether an account belongs to bulk writes or to a query. Only these weigh less than the event loop. */
-const isLow = (account: Account): boolean => account[0]!.weight < loopWeight;
+/** Whether a flow belongs to bulk writes or to a query. Only these weigh less than the event loop. */
+const isLow = (flow: Flow): boolean => flow[0]!.weight < loopWeight;
 
 /** Gives out slices of a thread. Between them, the event loop serves I/O, timers and probes. */
 export class Scheduler {
@@ -98,15 +98,15 @@ export class Scheduler {
    * barrier, and their remainders would add up to one long turn.
    */
   hasToYield(task: Scheduled): boolean {
-    return this.#unslicedMs >= shortTurnMs && task !== this.running && isLow(task.account);
+    return this.#unslicedMs >= shortTurnMs && task !== this.running && isLow(task.flow);
   }
 
   /** Whether new work would stand behind some of its class that has waited for over `waitMs`. */
-  isOverloaded(account: Account, waitMs: number): boolean {
+  isOverloaded(flow: Flow, waitMs: number): boolean {
     const overdue = this.#queue.first(
-      (other) => other.account[0] === account[0] && this.#waitClockMs - other.sinceMs > waitMs,
+      (other) => other.flow[0] === flow[0] && this.#waitClockMs - other.sinceMs > waitMs,
     );
-    return overdue !== undefined && compareAccounts(overdue.account, account) <= 0;
+    return overdue !== undefined && compareFlows(overdue.flow, flow) <= 0;
   }
 
   /** Charges a task with the time since the last call. Outside of its slice, that may include other work. */
@@ -124,7 +124,7 @@ export class Scheduler {
     return new Promise((resume) => {
       const waiting = {
         task,
-        account: task.account,
+        flow: task.flow,
         sinceMs: this.#waitClockMs,
         untilMs: this.#waitClockMs + msMax,
         resume,
@@ -170,9 +170,9 @@ export class Scheduler {
     this.measure(this.running);
     const ms = this.#step();
     this.#slicesMs += ms;
-    this.#creditMs -= (ms * loopWeight) / this.#queue.weightWith(this.running!.account);
+    this.#creditMs -= (ms * loopWeight) / this.#queue.weightWith(this.running!.flow);
     if (this.running!.mayBackOff)
-      this.#reserve?.afterSlice(this.#queue.some(({ task, account }) => isLow(account) && task !== this.running));
+      this.#reserve?.afterSlice(this.#queue.some(({ task, flow }) => isLow(flow) && task !== this.running));
     this.running = undefined;
     this.#next();
   };
@@ -181,8 +181,8 @@ export class Scheduler {
     const isLong = this.#slicesMs >= shortTurnMs;
     const isOver = this.#creditMs <= 0 || (isLong && this.#slicesMs >= this.#turnMs);
     const { isBackingOff } = this;
-    const mayRun = ({ task, account }: Waiting): boolean =>
-      (!isLong || !isLow(account)) && !(isBackingOff && task.mayBackOff) && task.isReady();
+    const mayRun = ({ task, flow }: Waiting): boolean =>
+      (!isLong || !isLow(flow)) && !(isBackingOff && task.mayBackOff) && task.isReady();
     const next = isOver ? undefined : this.#queue.first(mayRun);
     if (!next && (isOver || isLong) && this.isBusy) {
       this.host.nextTurn(this.#onTurn);

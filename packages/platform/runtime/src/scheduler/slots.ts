@@ -50,10 +50,10 @@ export class Slots {
 
   /** Resolves to a slot. Undefined if the wait or the line is too long, or if the signal has aborted. */
   async take(request: SlotRequest): Promise<Disposable | undefined> {
-    const account = this.#ledger.account(['', ...request.sources, request.panel ?? '']);
-    if (request.signal.aborted || this.#queue.lineOf(account).length >= lineMax) return undefined;
+    const flow = this.#ledger.flow(['', ...request.sources, request.panel ?? '']);
+    if (request.signal.aborted || this.#queue.lineOf(flow).length >= lineMax) return undefined;
     const { promise, resolve: settle } = Promise.withResolvers<Disposable | undefined>();
-    const claim = { ...request, key: request.sources.join('\n'), account, sinceMs: this.#host.now(), settle };
+    const claim = { ...request, key: request.sources.join('\n'), flow, sinceMs: this.#host.now(), settle };
     const giveUp = (): unknown => this.#queue.delete(claim) && settle(undefined);
     using _timer = this.#host.after(request.waitMsMax, giveUp);
     using _listener = addAbortListener(request.signal, giveUp);
@@ -72,7 +72,7 @@ export class Slots {
         return working.length < (excessFactor - 1) * this.#count && own.every((other) => other.panel !== panel);
       });
       if (!first || working.length >= excessFactor * this.#count) break;
-      this.#start(this.#host.now() - first.sinceMs > inOrderMsMax ? this.#queue.lineOf(first.account).at(-1)! : first);
+      this.#start(this.#host.now() - first.sinceMs > inOrderMsMax ? this.#queue.lineOf(first.flow).at(-1)! : first);
     }
     this.#check = this.#queue.isEmpty ? undefined : this.#host.after(checkMs, this.#admit);
   };
@@ -84,7 +84,7 @@ export class Slots {
     claim.settle({
       [Symbol.dispose]: () => {
         if (!this.#running.delete(claim)) return;
-        this.#ledger.charge(claim.account, this.#host.now() - beganMs, this.#host.now());
+        this.#ledger.charge(claim.flow, this.#host.now() - beganMs, this.#host.now());
         this.#admit();
       },
     });

@@ -1,4 +1,4 @@
-import type { Account } from './ledger.ts';
+import type { Flow } from './ledger.ts';
 import { type Scheduled, type Scheduler, threadScheduler, type WorkClass, workClasses } from './scheduler.ts';
 
 /** A class, and the sources within it that take turns, such as a tenant and then its sender. */
@@ -21,7 +21,7 @@ const bySignal = new WeakMap<AbortSignal, Task>();
 
 /** Work that shares its thread with other work. */
 export class Task implements Scheduled {
-  account: Account;
+  flow: Flow;
   /** For how long it has worked. */
   usedMs = 0;
   /** For how long other threads have worked for it. */
@@ -43,7 +43,7 @@ export class Task implements Scheduled {
     this.#options = options;
     this.#scheduler = options.scheduler ?? threadScheduler;
     this.#path = path;
-    this.account = this.#scheduler.ledger.account(path, workClasses[path[0]].weight);
+    this.flow = this.#scheduler.ledger.flow(path, workClasses[path[0]].weight);
     this.#activeAtMs = this.#scheduler.host.now();
     this.#scheduler.measure(this.#scheduler.running);
   }
@@ -67,10 +67,9 @@ export class Task implements Scheduled {
    * much as a heavy one. Work without a tenant is exempt, because a rule may be waiting for it.
    */
   get mayBackOff(): boolean {
-    if (this.workClass !== 'queries') return this.account[0]!.weight < workClasses.queries.weight;
+    if (this.workClass !== 'queries') return this.flow[0]!.weight < workClasses.queries.weight;
     return (
-      this.#path[1] !== '' &&
-      this.#scheduler.ledger.recentMs(this.account, this.#scheduler.host.now()) > smallQueryMsMax
+      this.#path[1] !== '' && this.#scheduler.ledger.recentMs(this.flow, this.#scheduler.host.now()) > smallQueryMsMax
     );
   }
 
@@ -83,7 +82,7 @@ export class Task implements Scheduled {
     this.usedMs += ms;
     this.#sliceUsedMs += ms;
     this.#activeAtMs = Math.max(this.#activeAtMs, nowMs);
-    this.#scheduler.ledger.charge(this.account, ms, nowMs);
+    this.#scheduler.ledger.charge(this.flow, ms, nowMs);
   }
 
   /** From now on, `taskOf` finds it by this signal, and its pauses reject once that has aborted. */
@@ -153,7 +152,7 @@ export class Task implements Scheduled {
     this.#level = level;
     if (this.#path[0] === 'queries') {
       this.#path = ['heavyQueries', ...this.#path.slice(1)];
-      this.account = this.#scheduler.ledger.account(this.#path, workClasses.heavyQueries.weight);
+      this.flow = this.#scheduler.ledger.flow(this.#path, workClasses.heavyQueries.weight);
     }
     this.#entering = this.#options.onLevel?.(level).finally(() => {
       this.#entering = undefined;
