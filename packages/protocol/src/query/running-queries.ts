@@ -17,17 +17,23 @@ export const queryOrigin = fields({
   rule: z.string().optional(),
   /** The id of the rule's group. Groups take turns for those slots. */
   group: z.string().optional(),
+  /** For how long the rule's runner waits for the result. */
+  limitMs: z.number().optional(),
 });
 export type QueryOrigin = Readonly<z.output<typeof queryOrigin>>;
 
 /** The origin of a rule's query. @param owner the owner of the rule's group, if it has one */
-export const ruleOrigin = (rule: string, owner = '', group = ''): QueryOrigin => ({
+export const ruleOrigin = (
+  rule: string,
+  owner = '',
+  more: Pick<QueryOrigin, 'group' | 'limitMs'> = {},
+): QueryOrigin => ({
   id: crypto.randomUUID(),
   account: '',
   owner: '',
   share: `rules/${owner}`,
   rule,
-  group,
+  ...more,
 });
 
 /**

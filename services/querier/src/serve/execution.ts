@@ -121,6 +121,8 @@ export class Execution {
       signal.throwIfAborted();
       return result;
     } finally {
+      // A runner of 0.7 needs this during an upgrade, to run many light rules at once.
+      if (isRule) this.run.outcome.workedMs = Math.ceil(task.usedMs + task.elsewhereMs);
       for (const leave of this.#leave.splice(0)) leave();
     }
   }

@@ -58,6 +58,25 @@ it('rejects a query that gets no slot in time', async () => {
   await expect(ask('a2', long, {}, 1)).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
 });
 
+it('rejects a rule before its runner gives up', async () => {
+  const { ask, running } = withOneSlot();
+  const ofRule = { origin: ruleOrigin('slow', '', { limitMs: 2 }) };
+  void ask('a1', long, ofRule);
+  await running();
+  await expect(ask('a2', long, ofRule, 3_600_000)).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
+});
+
+it('gives no slot to the reads of a query that has ended', async () => {
+  const { slots, ask, running } = withOneSlot();
+  const ticket = { kind: 'promql', tenant: 'a', q: 'a1' };
+  const ended = slots.claim({ ticket, signal: new AbortController().signal, limitMs: 1000, abort() {}, onSlot() {} });
+  ended[Symbol.dispose]();
+  ended.task.usedMs = medium;
+  await ended.task.nextSlice();
+  void ask('a2', medium);
+  expect(await running()).toEqual(['a2']);
+});
+
 it('leaves a team its places while its heavy queries wait', async () => {
   const { ask, running } = withOneSlot();
   const ofShop = { origin: { id: '', account: '', owner: '', share: 'shop' } };
@@ -69,7 +88,8 @@ it('leaves a team its places while its heavy queries wait', async () => {
 
 it('runs the long rules of a group in order, beside other groups, lighter rules and people', async () => {
   const { slots, ask, running } = withOneSlot();
-  const rule = (name: string, ms: number, group: string) => void ask(name, ms, { origin: ruleOrigin(name, '', group) });
+  const rule = (name: string, ms: number, group: string) =>
+    void ask(name, ms, { origin: ruleOrigin(name, '', { group }) });
   for (const name of ['report a', 'report b', 'report c']) rule(name, long, 'reports');
   rule('medium', medium, 'reports');
   rule('other', long, 'alerts');

@@ -76,6 +76,8 @@ export class Claim {
   #leaveTeam: (() => void) | undefined;
   /** Ends a wait for a slot. Most queries never need it. */
   #ended: AbortController | undefined;
+  /** Reads ahead may go on after a query's end, and must not take a slot then. */
+  #isOver = false;
 
   constructor(claimant: Claimant, levels: Levels, teams?: QueryQueue) {
     this.#claimant = claimant;
@@ -97,13 +99,15 @@ export class Claim {
     const { ticket, limitMs, abort, onSlot } = this.#claimant;
     // Its query holds a slot at another querier. If parts waited, two queriers could wait for each other.
     const isPart = ticket.thread !== undefined;
-    if (isPart && this.#slot) return;
+    if (this.#isOver || (isPart && this.#slot)) return;
     this.#ended ??= new AbortController();
     const signal = AbortSignal.any([this.#claimant.signal, this.#ended.signal]);
     this.#release();
     this.isPaused = true;
     try {
-      const waitMsMax = isPart ? 0 : Math.max(0, this.#beganMs + waitShare * limitMs - performance.now());
+      // A rule has to be rejected before its runner gives up, or its evaluation is lost.
+      const untilMs = this.#beganMs + Math.min(waitShare * limitMs, (ticket.origin?.limitMs ?? Infinity) / 2);
+      const waitMsMax = isPart ? 0 : Math.max(0, untilMs - performance.now());
       const blockedMs = (): number => this.task.blockedMs;
       this.#slot = await this.#levels[level - 1]!.take({ ...lineOf(ticket, level), signal, waitMsMax, blockedMs });
       if (!this.#slot) throw busyError(noSlot);
@@ -123,6 +127,7 @@ export class Claim {
   }
 
   [Symbol.dispose](): void {
+    this.#isOver = true;
     this.#ended?.abort();
     this.#release();
   }

@@ -78,9 +78,10 @@ export class ClusterStorage implements RuleStorage {
 
   /** The complete result of a ticket. */
   run(ticket: Ticket, { name = '' }: Pick<RuleQuery, 'name'>): Promise<readonly RecordBatch[]> {
-    const { host, owner, group = '', sqlSlots } = this.#options;
+    const { host, config, owner, group = '', sqlSlots } = this.#options;
     return this.#call('querier', (querier, signal) => {
-      const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner, group) };
+      const origin = ruleOrigin(name, owner, { group, limitMs: config.queryTimeoutMs });
+      const sent = { ...restricted(host.access, ticket, owner), origin };
       const fetch = (attempt: AbortSignal) => this.#fetch(querier, sent, attempt);
       return sqlSlots && ticket.kind === 'sql' ? sqlSlots.run(group, signal, fetch) : fetch(signal);
     });

@@ -225,11 +225,14 @@ describe('the reserve of rules and metrics', () => {
   it.each([
     [840, []],
     [860, ['c', 'd']],
-  ])('with %d MiB in use, ends the paused queries %j at once', (live, expected) => {
+    [930, ['c', 'd', 'rule', 'e']],
+  ])('with %d MiB in use, ends the newer paused queries, and then the largest: %j', (live, expected) => {
     const { guard, checkAfter } = querier({ live });
     const ended: string[] = [];
-    for (const name of 'abcde')
-      guard.mayEnd({ bytes: () => 1, isPaused: () => name < 'e', end: () => ended.push(name) });
+    for (const name of [...'abcde', 'rule']) {
+      const [isPaused, bytes] = [() => name !== 'e', () => (name === 'e' ? 2 : 1)];
+      guard.mayEnd({ bytes, isPaused, isReserved: name === 'rule', end: () => ended.push(name) });
+    }
     checkAfter(1000);
     expect(ended).toEqual(expected);
   });

@@ -224,25 +224,25 @@ export class MemoryGuard {
   }
 
   #endQueryIfNeeded(): void {
-    const nowMs = this.#options.now();
-    if (nowMs - this.#endedAtMs < releaseMs) return;
-    for (const victim of this.#victims()) {
-      this.#endable.delete(victim);
-      victim.end(this.shortage);
-      this.onAction('query_ended');
-      this.#endedAtMs = nowMs;
-      this.#shortMs = 0;
-    }
+    if (!this.isShort && this.#shortMs < shortMsMax) return;
+    if (this.#options.now() - this.#endedAtMs < releaseMs) return;
+    const isFull = this.#share > this.#levels.end;
+    const all = [...this.#endable];
+    const paused = all.filter((work) => work.isPaused?.() && (isFull || !work.isReserved));
+    for (const work of paused.slice(paused.length >> 1)) this.#end(work);
+    if (!isFull && this.#shortMs < shortMsMax) return;
+    const others = all.filter(({ isReserved }) => !isReserved);
+    const candidates = (others.length === 0 && isFull ? all : others).filter((work) => this.#endable.has(work));
+    if (candidates.length === 0) return;
+    this.#end(candidates.reduce((a, b) => (b.bytes() > a.bytes() ? b : a)));
+    this.#shortMs = 0;
   }
 
-  /** The newer half of the paused queries, or else the largest query. */
-  #victims(): Endable[] {
-    const paused = this.isShort ? [...this.#endable].filter((work) => work.isPaused?.()) : [];
-    if (paused.length > 0) return paused.slice(paused.length >> 1);
-    if (this.#share <= this.#levels.end && this.#shortMs < shortMsMax) return [];
-    const others = [...this.#endable].filter(({ isReserved }) => !isReserved);
-    const candidates = others.length === 0 && this.#share > this.#levels.end ? [...this.#endable] : others;
-    return candidates.length === 0 ? [] : [candidates.reduce((a, b) => (b.bytes() > a.bytes() ? b : a))];
+  #end(work: Endable): void {
+    this.#endable.delete(work);
+    work.end(this.shortage);
+    this.onAction('query_ended');
+    this.#endedAtMs = this.#options.now();
   }
 
   #hasRoomForQuery(): boolean {
