@@ -86,7 +86,7 @@ it('summarizes imported logs at once but no spans unasked, and at light load wri
     const hour = BigInt(Math.floor(Date.now() / 3_600_000) - 1) * 3_600_000_000_000n;
     const times = { startTimeUnixNano: hour, endTimeUnixNano: hour + 1n };
     spans.splice(0, spans.length, { ...spans[0]!, ...times, attributes: [], events: [], traceId: randomBytes(16) });
-    for (let i = 1; i < count; i++) spans.push(spans[0]!);
+    for (let i = 1; i < count; i++) spans.push({ ...spans[0]!, spanId: randomBytes(8) });
     return user.sendTracesHttp({ resourceSpans: request.resourceSpans.slice(0, 1) }, 'protobuf');
   };
   await until(
