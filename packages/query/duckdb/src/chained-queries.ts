@@ -5,7 +5,6 @@ import koffi from 'koffi';
 import { DuckDbError, parseError } from './error.ts';
 import { library, type Pointer, resultBytes, resultStruct } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
-import { runNow } from './prepared.ts';
 import { quoteIdentifier } from './quote.ts';
 
 export interface ChainedTable {
@@ -36,11 +35,6 @@ export interface QuerySource {
 const withInfo = koffi.pointer(koffi.proto('void', ['void *']));
 const withChunk = koffi.pointer(koffi.proto('void', ['void *', 'void *']));
 const bigintTypeId = 5;
-/**
- * DuckDB computes a stream ahead until its buffer has 1 MB, but counts a string as 16 bytes, however long it is. A locked
- * database can't set that size. This column counts as 512 KiB in each chunk, so that the buffer takes only two.
- */
-const ballast = 'NULL::HUGEINT[16][]';
 
 function connect(database: Pointer): { readonly pointer: Pointer } & Disposable {
   const connection = cell();
@@ -66,10 +60,7 @@ function* chunksOf(connection: Pointer, sql: string): Generator<Pointer, void> {
       }
     }
     const reason = lib.result_error(result);
-    if (!reason) return;
-    const error = parseError(reason);
-    if (error.kind === 'Interrupted') runNow(connection, `EXPLAIN ANALYZE ${sql}`); // See lost-reason.ts.
-    throw error;
+    if (reason) throw parseError(reason);
   } finally {
     lib.destroy_result(result);
     lib.destroy_prepare(statement);
@@ -83,7 +74,7 @@ function* chunksOfScan(database: Pointer, source: QuerySource, scan: ChainedScan
   try {
     using connection = connect(database);
     for (let sql = source.nextQuery(scan); sql !== undefined; sql = source.nextQuery(scan))
-      yield* chunksOf(connection.pointer, `SELECT ${typed}, ${ballast} FROM (${sql})`);
+      yield* chunksOf(connection.pointer, `SELECT ${typed} FROM (${sql})`);
   } finally {
     source.onEnd(scan);
   }

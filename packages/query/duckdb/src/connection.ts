@@ -5,7 +5,6 @@ import { execute } from './execute.ts';
 import type { Calls } from './ffi/calls.ts';
 import type { Pointer } from './ffi/library.ts';
 import { Lease } from './lease.ts';
-import { findLostReason } from './lost-reason.ts';
 import type { Parameters } from './parameters.ts';
 import type { Prepared } from './prepared.ts';
 import { type ExtractedStatements, extractStatements, refuseNul } from './prepared.ts';
@@ -27,9 +26,6 @@ export interface QueryOptions extends BatchLimits {
   /** The types of statements that may run. Others are rejected. Default: all. */
   readonly statementTypes?: readonly StatementType[] | undefined;
 }
-
-/** Numbers that DuckDB writes but JSON doesn't allow. Quotes inside strings are escaped, so strings don't match. */
-const noJson = /("value":)-?(?:Infinity|NaN)/g;
 
 /** DuckDB's serialized syntax tree, with one node per statement. */
 export interface SyntaxTree {
@@ -87,7 +83,6 @@ export class Connection implements AsyncDisposable {
           statementTypes: options.statementTypes,
           stream: options.stream ?? true,
           limits: options,
-          findReason: () => findLostReason(sql, (again) => this.#runToEnd(again, lease, options.params)),
         }),
       );
       if (this.#closing !== undefined) {
@@ -148,7 +143,7 @@ export class Connection implements AsyncDisposable {
     refuseNul(sql);
     const result = await this.query(`SELECT json_serialize_sql(${quoteLiteral(sql)})`, { stream: false });
     const table = await result.table();
-    const json = String(table.getChildAt(0)?.get(0)).replace(noJson, '$1null');
+    const json = String(table.getChildAt(0)?.get(0));
     if (!json.startsWith('{"error":true')) return json;
     const { error_message: message, error_type: type, ...rest } = JSON.parse(json);
     if (type !== 'parser') throw new DuckDbError('Statement', String(message));
@@ -277,11 +272,5 @@ export class Connection implements AsyncDisposable {
       throw new DuckDbError('Statement', `expected one statement, but the SQL text has ${statements.count}`);
     using statement = await this.#prepare(statements, 0, sql, lease);
     return await use(statement.pointer);
-  }
-
-  #runToEnd(sql: string, lease: Lease, params: Parameters | undefined): Promise<void> {
-    return this.#prepared(sql, lease, async (statement) => {
-      await (await this.#execute(statement, lease, sql, { params })).close();
-    });
   }
 }

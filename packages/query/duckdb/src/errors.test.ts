@@ -14,7 +14,7 @@ const run = async (sql: string): Promise<unknown> => (await connection.query(sql
 describe('errors', () => {
   it.each([
     ['selec 1', 'Parser', /syntax error at or near "selec"/, { line: 1, column: 1 }],
-    ['SELECT 1 +', 'Parser', /syntax error at end of input/, { line: 1, column: 11 }],
+    ['SELECT 1 +', 'Parser', /syntax error at or near "\+"/, { line: 1, column: 10 }],
     ["SELECT 'ü🦆',\n  foo FROM range(1)", 'Binder', /"foo" not found/, { line: 2, column: 3 }],
     ["SELECT 'ü🦆', foo FROM range(1)", 'Binder', /"foo" not found/, { line: 1, column: 14 }],
     ['SELECT * FROM tracez', 'Catalog', /Table with name tracez does not exist/, { line: 1, column: 15 }],

@@ -33,11 +33,6 @@ export interface ResultOwner {
   readonly statementType: StatementType;
   readonly sql: string;
   readonly limits: BatchLimits;
-  /**
-   * Finds the reason of a failure that DuckDB reports as an interruption. Called after the C side of the result was
-   * freed, and before `onFree`.
-   */
-  readonly findReason?: (() => Promise<unknown>) | undefined;
 }
 
 const firstBatchRows = 4096;
@@ -67,7 +62,6 @@ export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable 
   #reading: Promise<unknown> | undefined;
   #state: 'open' | 'ended' | 'closed' = 'open';
   #failure: unknown;
-  #destroyed = false;
 
   /** Takes ownership of the `duckdb_result`. */
   constructor(owner: ResultOwner, result: Buffer) {
@@ -105,7 +99,7 @@ export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable 
     if (this.#state === 'ended') return undefined;
     if (this.#state === 'closed') throw new DuckDbError('Closed', 'the result is closed');
     if (this.#reading !== undefined) throw new DuckDbError('Busy', 'another batch of this result is still being read');
-    const reading = this.#read().catch(async (error: unknown) => Promise.reject(await this.#reasonOf(error)));
+    const reading = this.#read().catch((error: unknown) => Promise.reject(this.#owner.lease.explain(error)));
     this.#reading = reading.catch(() => {});
     try {
       return await reading;
@@ -155,16 +149,6 @@ export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable 
       throw parseError(reason, this.#owner.sql);
     }
     return undefined;
-  }
-
-  async #reasonOf(error: unknown): Promise<unknown> {
-    const { lease, findReason } = this.#owner;
-    const isInterruption = error instanceof DuckDbError && error.kind === 'Interrupted';
-    if (!isInterruption || lease.stopCause() !== undefined || findReason === undefined) return lease.explain(error);
-    this.#destroy();
-    const reason = await findReason();
-    // The query may have been cancelled in the meantime.
-    return lease.stopCause() ?? reason;
   }
 
   async #append(chunk: Pointer): Promise<void> {
@@ -234,17 +218,10 @@ export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable 
   }
 
   #free(): void {
-    this.#destroy();
-    this.#owner.onFree();
-  }
-
-  /** Frees the C side of the result. May be called twice. */
-  #destroy(): void {
-    if (this.#destroyed) return;
-    this.#destroyed = true;
     const lib = library();
     if (this.#arrowOptions !== null) lib.destroy_arrow_options(cell(this.#arrowOptions));
     lib.destroy_result(this.#result);
+    this.#owner.onFree();
   }
 }
 

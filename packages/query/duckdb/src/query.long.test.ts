@@ -245,7 +245,7 @@ describe('statements', () => {
     expect((await connection.parse("SELECT * FROM read_csv('x')")).statements).toHaveLength(1);
     expect((await connection.parse(`SELECT 1e999, -1e999, '"value":Infinity'`)).statements).toHaveLength(1);
     await expect(connection.parse('DROP TABLE x')).rejects.toMatchObject({ kind: 'Statement' });
-    await expect(connection.parse('SELECT 1 +')).rejects.toMatchObject({ kind: 'Parser', position: { column: 11 } });
+    await expect(connection.parse('SELECT 1 +')).rejects.toMatchObject({ kind: 'Parser', position: { column: 10 } });
     await expect(connection.parse('SELECT 1 \0 DROP')).rejects.toMatchObject({ kind: 'Statement' });
   });
 });

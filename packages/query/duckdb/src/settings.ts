@@ -22,6 +22,18 @@ export interface DatabaseSettings {
   readonly settings?: Readonly<Record<string, string | number | boolean>>;
 }
 
+/**
+ * Users' SQL is stored in views, rules, pipelines and dashboards, so its meaning must not change with DuckDB's defaults.
+ * With those, `a ~ 'b'` would also match a part of a string, and a DELETE would remove more rows.
+ */
+const dialect: readonly [string, string][] = [
+  ['regex_match_operator_semantics', "'full'"],
+  ['lambda_syntax', "'ENABLE_SINGLE_ARROW'"],
+  ['error_on_division_by_zero', 'false'],
+  // A column of nothing but NULL is an INTEGER, which tables can store.
+  ['legacy_disable_null_type', 'true'],
+];
+
 /** The statements that apply the settings. Their order matters, because some settings forbid later changes. */
 export function settingStatements(options: DatabaseSettings): string[] {
   const boxed = options.locked === true || options.allowedDirectories !== undefined;
@@ -31,6 +43,7 @@ export function settingStatements(options: DatabaseSettings): string[] {
     ['autoload_known_extensions', 'false'],
     ['allow_community_extensions', 'false'],
     ['TimeZone', "'UTC'"],
+    ...dialect,
     ['temp_directory', literal(options.tempDirectory ?? '')],
   ];
   if (options.memoryLimit !== undefined) settings.push(['memory_limit', literal(byteSize(options.memoryLimit))]);
@@ -45,7 +58,12 @@ export function settingStatements(options: DatabaseSettings): string[] {
     settings.push(['enable_external_access', 'false']);
   }
   if (options.locked === true)
-    settings.push(['secret_directory', "''"], ['allow_persistent_secrets', 'false'], ['lock_configuration', 'true']);
+    settings.push(
+      ['show_behavior', "'table'"],
+      ['secret_directory', "''"],
+      ['allow_persistent_secrets', 'false'],
+      ['lock_configuration', 'true'],
+    );
   return settings.map(([name, value]) => `SET GLOBAL ${name} = ${value}`);
 }
 

@@ -74,7 +74,7 @@ describe('Sandbox', () => {
     // A statement is parsed once, and each caller gets a tree of its own.
     Object.assign(await sandbox.parse('SELECT 1'), { statements: [] });
     expect((await sandbox.parse('SELECT 1')).statements).toHaveLength(1);
-    await expect(sandbox.parse('SELECT 1 +')).rejects.toMatchObject({ kind: 'Parser', position: { column: 11 } });
+    await expect(sandbox.parse('SELECT 1 +')).rejects.toMatchObject({ kind: 'Parser', position: { column: 10 } });
     const view = "CREATE TEMP VIEW v AS SELECT 'x' AS a, ?::INTEGER AS b".replace('?', '7');
     const [described] = await sandbox.describe([view], ['SELECT * FROM v WHERE b = ?']);
     expect([described!.statementType, String(described!.schema), String(described!.parameters)]).toEqual([
@@ -233,7 +233,7 @@ describe('Sandbox', () => {
     const sandbox = start({ cancelGraceMs: 500 });
     // One call of one function, which takes a quarter of a minute and looks up at nothing.
     expect(await run(sandbox, 'SELECT 1')).toEqual([1]);
-    const sql = "SELECT levenshtein(repeat('a', 60000), repeat('b', 60000))";
+    const sql = "SELECT jaro_similarity(repeat('ab', 1000000), repeat('ca', 1000000))";
     await expect(run(sandbox, sql, AbortSignal.timeout(500))).rejects.toThrow(/timeout/);
     await sandbox.idle();
     expect(sandbox.hasEnded).toBe(true);

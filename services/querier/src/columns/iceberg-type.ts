@@ -3,8 +3,7 @@ import { duckDbTypeOf, type IcebergType, type SqlWords } from '@signaldb/iceberg
 
 const typesOfVersion3: Readonly<Record<string, string>> = {
   timestamp_ns: 'TIMESTAMP_NS',
-  // DuckDB has no type for nanoseconds with a time zone. It reads such columns in microseconds.
-  timestamptz_ns: 'TIMESTAMP WITH TIME ZONE',
+  timestamptz_ns: 'TIMESTAMPTZ_NS',
   // All values are null. DuckDB also uses INTEGER if it knows nothing else about a column.
   unknown: 'INTEGER',
 };

@@ -21,8 +21,9 @@ function leafType(element: SchemaElement): string {
   if (logical.DATE || converted === ConvertedType.DATE) return 'DATE';
   if (logical.TIME || converted === ConvertedType.TIME_MILLIS || converted === ConvertedType.TIME_MICROS) return 'TIME';
   if (logical.TIMESTAMP) {
-    if (logical.TIMESTAMP.isAdjustedToUTC) return 'TIMESTAMP WITH TIME ZONE';
-    return logical.TIMESTAMP.unit.NANOS ? 'TIMESTAMP_NS' : 'TIMESTAMP';
+    const { isAdjustedToUTC, unit } = logical.TIMESTAMP;
+    if (unit.NANOS) return isAdjustedToUTC ? 'TIMESTAMPTZ_NS' : 'TIMESTAMP_NS';
+    return isAdjustedToUTC ? 'TIMESTAMP WITH TIME ZONE' : 'TIMESTAMP';
   }
   if (converted === ConvertedType.TIMESTAMP_MILLIS || converted === ConvertedType.TIMESTAMP_MICROS)
     return 'TIMESTAMP WITH TIME ZONE';

@@ -30,6 +30,7 @@ const schema: IcebergSchema = {
     column(2, 'time', 'timestamp_ns'),
     column(3, 'later', 'unknown'),
     column(4, 'shape', 'geometry'),
+    column(6, 'zoned', 'timestamptz_ns'),
   ],
 };
 
@@ -58,7 +59,7 @@ it('have default values, deletion vectors and types that older ones lack', async
     schema,
     properties: { 'format-version': '3' },
   });
-  const time = 'make_timestamp_ns(1700000000123456780 + id) AS time';
+  const time = 'make_timestamp_ns(1700000000123456780 + id) AS time, time::TIMESTAMPTZ_NS AS zoned';
   const first = await write('first', `SELECT id, ${time}, 'x'::BLOB AS shape FROM range(5) t(id)`);
   const added = { ...schema, fields: [...schema.fields, column(5, 'n', 'int', { 'initial-default': 7 })] };
   await catalog.commitTable('default', 'things', {
@@ -77,6 +78,7 @@ it('have default values, deletion vectors and types that older ones lack', async
     ...[5, 6, 7, 8, 9].map((id) => `${id} null null`),
   ]);
   expect(await rowsOf('SELECT time::VARCHAR FROM things WHERE id = 4')).toEqual(['2023-11-14 22:13:20.123456784']);
+  expect(await rowsOf('SELECT zoned::VARCHAR FROM things WHERE id = 4')).toEqual(['2023-11-14 22:13:20.123456784+00']);
 
   const vectors = [[1, 3], [0]].map((rows) => vectorOf(contentOf([0, listsOf([0, rows])])));
   const uri = `${metadata.location}/data/deletes.puffin`;

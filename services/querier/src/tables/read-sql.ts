@@ -124,10 +124,7 @@ function constantOf(values: readonly string[] = []): string | undefined {
 }
 
 /** SQL for a column's values that prevents DuckDB from skipping rows, because the file's statistics may be wrong. */
-function unpruned({ name, type }: FileColumn): string {
-  const quoted = quoteIdentifier(name);
-  return type === 'VARCHAR' ? `(${quoted} || '')` : `list_transform([${quoted}], lambda value: value)[1]`;
-}
+const unpruned = ({ name }: FileColumn): string => `list_transform([${quoteIdentifier(name)}], lambda value: value)[1]`;
 
 /**
  * Columns that identify a row: the number of its file (see {@link numberedFiles}), and its number in the file, from 0.

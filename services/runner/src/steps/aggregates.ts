@@ -30,7 +30,7 @@ function isMergeable(select: TreeNode | undefined): boolean {
     call.alias ||
     call.distinct ||
     call.export_state ||
-    (call.children?.length ?? 0) > 1
+    (call.arguments?.length ?? 0) > 1
   )
     return false;
   return [...functions, 'count_star'].includes(call.function_name ?? '');

@@ -22,8 +22,7 @@ export async function plainSelectsOf(queries: Asker, texts: readonly string[]): 
 }
 
 function plainSelectIn(json: string): TreeNode | undefined {
-  // DuckDB writes infinite constants in a form that isn't JSON.
-  const { statements = [] } = JSON.parse(json.replace(/:-?(Infinity|NaN)\b/g, ':null'));
+  const { statements = [] } = JSON.parse(json);
   const tree: TreeNode | undefined = statements.length === 1 ? statements[0].node : undefined;
   if (!tree || !isPlainSelect(tree)) return undefined;
   const { table_name: table, schema_name: schema } = tree.from_table as TreeNode;

@@ -17,8 +17,8 @@ export class SortDatabase {
       threads: 1,
       ...(this.#tempDirectory !== undefined && { tempDirectory: this.#tempDirectory }),
       settings: { enable_external_file_cache: false },
-      // DuckDB counts a string in this buffer as 16 bytes, so the default would hold thousands of rows of any size.
-      sessionSql: "SET streaming_buffer_size = '1KB'",
+      // The default lets each stream hold 10 MiB, beside the memory limit.
+      sessionSql: "SET max_streaming_buffer_size = '1KB'",
     });
     return this.#database.connect();
   }

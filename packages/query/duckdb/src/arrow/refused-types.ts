@@ -8,6 +8,7 @@ const refused: Readonly<Record<number, string>> = {
   30: 'TIME WITH TIME ZONE values would lose their zone; cast them to VARCHAR or TIME',
   32: 'UHUGEINT values may not fit 38 digits; cast them to VARCHAR, HUGEINT or DOUBLE',
   35: 'BIGNUM values have no Arrow type; cast them to VARCHAR',
+  41: 'VARIANT values have no Arrow type; cast them to JSON or VARCHAR',
 };
 
 const typeId = { list: 24, struct: 25, map: 26, union: 28, array: 33 } as const;

@@ -2,11 +2,12 @@ import { nodesOf, offsetOf, type TreeNode } from './syntax-tree.ts';
 
 /** A table that a statement names. */
 export interface NamedTable {
+  /** With the outer schemas, if the name has more than three parts. */
   readonly catalog: string;
   readonly schema: string;
   readonly name: string;
   readonly alias: string;
-  /** Its position, as an offset in bytes of UTF-8. */
+  /** Its position, as an offset in bytes of UTF-8. It is 0 after DESCRIBE and TABLE, where the tree has none. */
   readonly offset: number;
   readonly node: TreeNode;
 }
@@ -26,7 +27,7 @@ export interface References {
   readonly tableFunctions: readonly Named<string>[];
   readonly functions: readonly Named<string>[];
   readonly columns: readonly Named<readonly string[]>[];
-  /** The argument of SHOW: `"tables"`, `"databases"`, `__show_tables_expanded`, … */
+  /** The argument of SHOW: `"tables"`, `"databases"`, `__show_tables_expanded`, the name of a table, … */
   readonly shows: readonly string[];
   /** The arguments of DESCRIBE and SUMMARIZE. */
   readonly described: readonly TreeNode[];
@@ -45,13 +46,14 @@ export function referencesOf(tree: unknown): References {
   for (const node of nodesOf(tree)) {
     const offset = offsetOf(node) ?? 0;
     if (node.type === 'BASE_TABLE') {
-      const { catalog_name: catalog = '', schema_name: schema = '', table_name: name = '', alias = '' } = node;
-      tables.push({ catalog, schema, name, alias, offset, node });
+      const path = node.qualified_name?.path ?? [];
+      const [name = '', schema = ''] = path.toReversed();
+      tables.push({ catalog: path.slice(0, -2).join('.'), schema, name, alias: node.alias ?? '', offset, node });
     } else if (node.type === 'TABLE_FUNCTION') {
       if (node.function) callsInFrom.add(node.function);
       tableFunctions.push({ name: String(node.function?.function_name), offset, node });
     } else if (node.type === 'SHOW_REF') {
-      if (node.query) described.push(node);
+      if (node.query && node.show_type !== 'SHOW') described.push(node);
       else shows.push(String(node.table_name));
     } else if (node.type === 'COLUMN_REF') {
       columns.push({ name: node.column_names ?? [], offset, node });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase } from '../index.ts';
-import { statementStarts, tokensOf, withoutComments } from './sql-tokens.ts';
+import { nameOf, statementStarts, tokensOf, withoutComments } from './sql-tokens.ts';
+import type { TreeNode } from './syntax-tree.ts';
 
 let database: Database;
 let connection: Connection;
@@ -13,8 +14,8 @@ afterAll(() => database.close());
 /** The values that DuckDB finds in a SELECT of constants. */
 async function constants(sql: string): Promise<unknown[]> {
   const { statements } = await connection.parse(sql);
-  const { node } = statements[0] as { node: { select_list: { value: { value: unknown } }[] } };
-  return node.select_list.map(({ value }) => value.value);
+  const { node } = statements[0] as { node: { select_list: TreeNode[] } };
+  return node.select_list.map(({ literal }) => (literal!.kind === 'STRING' ? literal!.text : Number(literal!.text)));
 }
 
 describe('tokens', () => {
@@ -24,7 +25,8 @@ describe('tokens', () => {
     ['SELECT 1 --x\u2028, 2', [1], ['SELECT', '1']],
     ['/* /* */ , 3 */ SELECT 1 /*/*/**/*/*/, 2', [1, 2], ['SELECT', '1', ',', '2']],
     ["SELECT E'a\\'b', 'c\\'", ["a'b", 'c\\'], ['SELECT', "E'a\\'b'", ',', "'c\\'"]],
-    ["SELECT E'a' --'\n 'b\\'/*c', 2", ["ab'/*c", 2], ['SELECT', "E'a' --'\n 'b\\'/*c'", ',', '2']],
+    ["SELECT E'a' --'\n 'b\\', 2", ['ab\\', 2], ['SELECT', "E'a'", "'b\\'", ',', '2']],
+    ["SELECT 1 AS `'--``/*`, 2", [1, 2], ['SELECT', '1', 'AS', "`'--``/*`", ',', '2']],
     ['SELECT $é$x$$$é$, $$$a$$', ['x$$', '$a'], ['SELECT', '$é$x$$$é$', ',', '$$$a$$']],
     ['SELECT 1/**/, 2', [1, 2], ['SELECT', '1', ',', '2']],
   ])('are those of DuckDB: %j', async (sql, values, tokens) => {
@@ -38,6 +40,10 @@ describe('tokens', () => {
       expect(tokens.length).toBeLessThan(3);
       expect(tokens.at(-1)!.end).toBe(tokens.length === 1 ? 1 : `1 ${open} 2`.length);
     }
+  });
+
+  it('stand for names', () => {
+    expect([...tokensOf('a "b""`" `c``"` 1')].map(nameOf)).toEqual(['a', 'b"`', 'c`"', undefined]);
   });
 
   it('say where statements begin', () => {

@@ -46,7 +46,7 @@ export function* tokensOf(sql: string, from = 0): Generator<Token> {
 function kindAt(sql: string, at: number): Token['kind'] {
   const first = sql[at];
   if (first === "'") return 'text';
-  if (first === '"') return 'quoted';
+  if (first === '"' || first === '`') return 'quoted';
   if (first === '?') return 'parameter';
   if (first === '$') return tagEnd(sql, at) > 0 ? 'escaped' : classAt(sql, at + 1) > space ? 'parameter' : 'sign';
   if ((first === 'e' || first === 'E') && sql[at + 1] === "'") return 'escaped';
@@ -108,30 +108,13 @@ function quoteEnd(sql: string, start: number): number {
   }
 }
 
-/** The position after `'…'` with escapes. A quote on one of the next lines continues the same text. */
+/** The position after `'…'` with escapes. */
 function escapedEnd(sql: string, start: number): number {
   for (let at = start + 1; at < sql.length; at++) {
     if (sql[at] === '\\') at++;
-    else if (sql[at] !== "'") continue;
-    else if (sql[at + 1] === "'") at++;
-    else {
-      const next = nextLineQuote(sql, at + 1);
-      if (next === undefined) return at + 1;
-      at = next;
-    }
+    else if (sql[at] === "'" && sql[++at] !== "'") return at;
   }
   return sql.length;
-}
-
-/** The quote that follows after blanks and comments that include a line break. Undefined if something else follows. */
-function nextLineQuote(sql: string, start: number): number | undefined {
-  let at = start;
-  let hasLine = false;
-  for (;;) {
-    for (; classAt(sql, at) === space; at++) hasLine ||= sql[at] === '\n' || sql[at] === '\r';
-    if (!sql.startsWith('--', at)) return hasLine && sql[at] === "'" ? at : undefined;
-    at = lineEnd(sql, at + 2);
-  }
 }
 
 /** The position after the second `$` of an opening tag. 0 if there is no tag. */
@@ -151,6 +134,13 @@ function dollarEnd(sql: string, start: number): number {
 function wordEnd(sql: string, at: number, also: string): number {
   while (classAt(sql, at) > space || (also !== '' && sql[at] === also)) at++;
   return at;
+}
+
+/** The name that a word or a quoted name stands for. Undefined for other tokens. */
+export function nameOf(token: Token | undefined): string | undefined {
+  if (token?.kind !== 'quoted') return token?.kind === 'word' ? token.text : undefined;
+  const quote = token.text[0]!;
+  return token.text.slice(1, -1).replaceAll(quote + quote, quote);
 }
 
 /** Whether a token is one of the keywords, which are given in capitals. */

@@ -8,14 +8,20 @@ export interface TreeNode {
   readonly alias?: string;
   /** An offset in bytes of UTF-8. If the node has no position, it is a number beyond the end of any text. */
   readonly query_location?: number;
-  readonly catalog_name?: string;
   readonly schema_name?: string;
   readonly table_name?: string;
   readonly column_name_alias?: readonly unknown[];
   readonly column_names?: readonly string[];
   readonly function_name?: string;
   readonly function?: TreeNode;
+  /** All parts of the name of a table, a function or a type. */
+  readonly qualified_name?: { readonly path?: readonly string[] };
+  /** Of a function. The name is empty if the argument is positional. */
+  readonly arguments?: readonly { readonly name: string; readonly expression: TreeNode }[];
+  /** The operands of AND, OR, IN and other operators that aren't functions. */
   readonly children?: readonly TreeNode[];
+  /** Of a constant. A number is spelled as in the statement, and a string has no quotes. */
+  readonly literal?: { readonly kind: string; readonly text: string };
   readonly cte_map?: { readonly map?: readonly { readonly key?: string }[] };
   readonly [field: string]: unknown;
 }
@@ -24,13 +30,8 @@ export function isNode(value: unknown): value is TreeNode {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/**
- * Whether a node is a constant of a type without parameters, such as a number or a text. Nothing in it is a node. A
- * statement can have tens of thousands of them, so they aren't searched.
- */
-export function isPlainConstant({ class: kind, value }: TreeNode): boolean {
-  return kind === 'CONSTANT' && (value as { type?: TreeNode } | undefined)?.type?.type_info === null;
-}
+/** Nothing in a literal is a node. A statement can have tens of thousands of them, so they aren't searched. */
+export const isLiteral = (node: TreeNode): boolean => node.class === 'CONSTANT' && node.literal !== undefined;
 
 /**
  * All nodes of a tree, and objects in it that aren't nodes. Each comes before its children.
@@ -43,7 +44,7 @@ export function* nodesOf(tree: unknown, isEntered?: (node: TreeNode) => boolean)
     const next = waiting.pop();
     if (typeof next !== 'object' || next === null) continue;
     if (!Array.isArray(next)) yield next as TreeNode;
-    if (isPlainConstant(next as TreeNode) || isEntered?.(next as TreeNode) === false) continue;
+    if (isLiteral(next as TreeNode) || isEntered?.(next as TreeNode) === false) continue;
     const inside = Object.values(next);
     for (let i = inside.length - 1; i >= 0; i--) waiting.push(inside[i]);
   }

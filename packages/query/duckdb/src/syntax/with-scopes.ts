@@ -1,5 +1,5 @@
 import { foldedName } from './folded-name.ts';
-import { isPlainConstant, type TreeNode } from './syntax-tree.ts';
+import { isLiteral, type TreeNode } from './syntax-tree.ts';
 
 /** A name that WITH defines, and those that are defined around it. */
 interface Scope {
@@ -20,7 +20,7 @@ export function namesOfWith(tree: TreeNode): ReadonlySet<TreeNode> {
     const [part, scope] = waiting.pop()!;
     if (typeof part !== 'object' || part === null) continue;
     const node = part as TreeNode;
-    if (isPlainConstant(node)) continue;
+    if (isLiteral(node)) continue;
     if (node.type === 'BASE_TABLE' && isIn(scope, String(node.table_name))) found.add(node);
     let inner = scope;
     for (const definition of node.cte_map?.map ?? []) {

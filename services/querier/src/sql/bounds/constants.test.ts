@@ -1,18 +1,21 @@
-import { expect, it } from '@jest/globals';
+import { afterAll, expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
-import { hasExactNumbers } from './constants.ts';
+import { integerOf, textOf } from './constants.ts';
 
-it.each([
-  ['9007199254740991', true],
-  ['9007199254740993', false],
-  ['to_hex(-9007199254740993)', false],
-  ['1 + 18446744073709551615', false],
-  ['90071992547409.93', false],
-  ["lpad('a', 32, '0') || 1.5", true],
-])('a syntax tree has the exact numbers of %s: %s', async (sql, isExact) => {
-  await using database = openDatabase();
+const database = openDatabase({ threads: 1 });
+afterAll(() => database.close());
+
+it.each<[sql: string, value: bigint | string | undefined]>([
+  ['9007199254740993', 9007199254740993n],
+  ['-1_000', -1000n],
+  ['007', 7n],
+  ["'it''s'", "it's"],
+  ["'1'", '1'],
+  ...['1.0', '1e3', "x'31'", "b'1'", 'true', 'NULL', '1 + 1', 'a'].map((sql): [string, undefined] => [sql, undefined]),
+])('the constant of %s is %s', async (sql, value) => {
   await using connection = database.connect();
   const select = [...nodesOf(await connection.parse(`SELECT ${sql}`))].find(({ select_list }) => select_list);
-  expect(hasExactNumbers((select!.select_list as [TreeNode])[0])).toBe(isExact);
+  const [node] = select!.select_list as [TreeNode];
+  expect(integerOf(node) ?? textOf(node)).toBe(value);
 });

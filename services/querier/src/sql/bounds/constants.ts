@@ -1,4 +1,4 @@
-import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
+import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import { rowsOfResult } from '../../duckdb/rows.ts';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
@@ -20,11 +20,15 @@ export async function factsFor(expressions: unknown, load: () => Promise<Functio
   return [...nodesOf(expressions)].some(isOfDuckDb) ? load() : noFacts;
 }
 
-/** SQL for the rows from which {@link factsOf} creates the facts. */
+/**
+ * SQL for the rows from which {@link factsOf} creates the facts. An overload that reads the time zone counts as
+ * consistent only within a query, such as `+` for a TIMESTAMPTZ, but sessions can't change their zone. Of the functions
+ * that also have consistent overloads, only `age` reads the clock.
+ */
 const functionFactsSql = `SELECT lower(function_name) AS name,
-    bool_and(function_type = 'scalar' AND stability = 'CONSISTENT') AS consistent,
-    bool_and(function_type = 'scalar' AND stability IN ('CONSISTENT', 'CONSISTENT_WITHIN_QUERY')) AS of_now
-  FROM duckdb_functions() GROUP BY ALL`;
+    bool_and(function_type = 'scalar' AND stability IN ('CONSISTENT', 'CONSISTENT_WITHIN_QUERY')) AS of_now,
+    of_now AND bool_or(stability = 'CONSISTENT' AND function_name <> 'age') AS consistent
+  FROM duckdb_functions() GROUP BY name`;
 
 export function factsOf(rows: Iterable<(column: string) => unknown>): FunctionFacts {
   const consistent = new Set<string>();
@@ -48,7 +52,17 @@ export function functionFacts(sandbox: Pick<Sandbox, 'query'>): Promise<Function
   return facts;
 }
 
-const classes = new Set(['CONSTANT', 'CAST', 'FUNCTION', 'PARAMETER', 'OPERATOR', 'COMPARISON', 'CONJUNCTION', 'CASE']);
+const classes = new Set([
+  'CONSTANT',
+  'CAST',
+  'FUNCTION',
+  'PARAMETER',
+  'OPERATOR',
+  'COMPARISON',
+  'CONJUNCTION',
+  'CASE',
+  'TYPE',
+]);
 
 /** What the value of an expression depends on: only on itself, on the current time, or on something unknown. */
 export function stabilityOf(expression: TreeNode, facts: FunctionFacts): 'constant' | 'of now' | undefined {
@@ -65,42 +79,15 @@ export function stabilityOf(expression: TreeNode, facts: FunctionFacts): 'consta
   return isOfNow ? 'of now' : 'constant';
 }
 
-const integers = new Set(['TINYINT', 'SMALLINT', 'INTEGER', 'BIGINT']);
-
-/**
- * The integer that a node stands for. Undefined for any other node. If it has more than 53 bits, it may be wrong by up
- * to 512, because the tree was sent as JSON.
- */
-export function integerOf(node: TreeNode): bigint | undefined {
-  const value = constantOf(node);
-  return value !== undefined && integers.has(value.type) && typeof value.value === 'number'
-    ? BigInt(value.value)
-    : undefined;
+/** The integer that a node stands for, of any size. Undefined for any other node. */
+export function integerOf({ literal }: TreeNode): bigint | undefined {
+  const digits = literal?.kind === 'INTEGER' ? literal.text.replaceAll('_', '') : '';
+  return /^-?\d+$/.test(digits) ? BigInt(digits) : undefined;
 }
 
 /** The text that a node stands for. Undefined for any other node. */
-export function textOf(node: TreeNode): string | undefined {
-  const value = constantOf(node);
-  return value?.type === 'VARCHAR' && typeof value.value === 'string' ? value.value : undefined;
-}
-
-/** Whether JSON has preserved all numbers in an expression. */
-export function hasExactNumbers(expression: TreeNode): boolean {
-  for (const node of nodesOf(expression)) if (node.class === 'CONSTANT' && hasRounded(node.value)) return false;
-  return true;
-}
-
-/** Whether a constant's value has a number that may be rounded. Integers of 128 bits consist of two. */
-function hasRounded(value: unknown): boolean {
-  if (typeof value === 'number') return Number.isInteger(value) && !Number.isSafeInteger(value);
-  return isNode(value) && Object.values(value).some(hasRounded);
-}
-
-function constantOf(node: TreeNode): { readonly type: string; readonly value: unknown } | undefined {
-  if (node.class !== 'CONSTANT' || !isNode(node.value) || node.value.is_null === true) return undefined;
-  const type = node.value.type as unknown as { readonly id?: string } | undefined;
-  return { type: String(type?.id), value: node.value.value };
-}
+export const textOf = ({ literal }: TreeNode): string | undefined =>
+  literal?.kind === 'STRING' ? literal.text : undefined;
 
 /** The syntax tree of a SELECT of one expression, in the form that `json_deserialize_sql` takes. */
 export function selectOf(expression: TreeNode): string {

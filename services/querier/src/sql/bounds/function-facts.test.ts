@@ -16,8 +16,9 @@ it('reads the facts about functions once, or again if DuckDB was out of memory',
   };
   try {
     await expect(functionFacts(sandbox)).rejects.toThrow('no memory');
-    expect((await functionFacts(sandbox)).consistent).toContain('abs');
-    expect((await functionFacts(sandbox)).ofNow).toContain('now');
+    expect([...(await functionFacts(sandbox)).consistent]).toEqual(expect.arrayContaining(['abs', '+', 'date_trunc']));
+    const { ofNow } = await functionFacts(sandbox);
+    expect([...ofNow]).toEqual(expect.arrayContaining(['now', 'today', 'age', 'current_localtimestamp']));
     expect(queries).toBe(2);
   } finally {
     await duck.close();

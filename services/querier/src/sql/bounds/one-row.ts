@@ -15,6 +15,7 @@ const classes = new Set([
   'OPERATOR',
   'PARAMETER',
   'STAR',
+  'TYPE',
 ]);
 
 /** Whether the value of a node depends only on its children and on its own row. */

@@ -15,7 +15,7 @@ import { signalTableOf } from '@signaldb/tables';
 import { rowsOfResult } from '../../duckdb/rows.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
 import { createClock } from '../builtins/clock.ts';
-import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
+import { type FunctionFacts, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
 import type { RowCondition, RowConditions } from './row-conditions.ts';
 
 /** The rows of a table that a statement can use. Files without such rows needn't be read. */
@@ -166,8 +166,7 @@ async function evaluate(conditions: readonly RowCondition[], options: Evaluation
     for (const node of condition.kind === 'trace' ? condition.values : [condition.value]) {
       const known = knownValue(condition, node, options.params);
       if (known !== undefined) values.set(node, String(known));
-      else if (stabilityOf(node, options.facts) !== undefined && hasExactNumbers(node))
-        calculated.push({ node, wrap: asText(condition) });
+      else if (stabilityOf(node, options.facts) !== undefined) calculated.push({ node, wrap: asText(condition) });
     }
   }
   if (calculated.length === 0) return values;

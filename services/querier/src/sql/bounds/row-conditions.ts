@@ -132,14 +132,15 @@ function comparand(
   return unwrapped === undefined ? 'ns' : 'timestamp';
 }
 
-const conversions = new Set(['from_ns', 'make_timestamp_ns']);
+/** The functions that turn nanoseconds into a timestamp in UTC. */
+export const conversions = new Set(['from_ns', 'make_timestamp_ns']);
 
 /** The column within a conversion to a timestamp. */
 function unwrap(expression: TreeNode): TreeNode | undefined {
-  const [only, ...others] = expression.children ?? [];
+  const [only, ...others] = expression.arguments ?? [];
   const isConversion =
     expression.class === 'FUNCTION' && conversions.has(String(expression.function_name).toLowerCase());
-  return isConversion && others.length === 0 ? only : undefined;
+  return isConversion && others.length === 0 ? only?.expression : undefined;
 }
 
 type ComparandOf = (expression: TreeNode) => Comparand | undefined;
@@ -183,11 +184,10 @@ function compared(as: Comparand | undefined, type: string, value: TreeNode, isSw
 /** What the arguments of SignalDB's own functions say about the rows. */
 function conditionsOfCall(call: TreeNode): RowCondition[] {
   const found = tableFunctionOf(String(call.function?.function_name))!;
-  const given = call.function?.children ?? [];
+  const given = call.function?.arguments ?? [];
   return found.arguments.flatMap(({ position, name, meaning }): RowCondition[] => {
-    const value =
-      given.find(({ alias }) => alias?.toLowerCase() === name) ??
-      (given[position]?.alias ? undefined : given[position]);
+    const named = given.find((argument) => argument.name.toLowerCase() === name);
+    const value = (named ?? (given[position]?.name ? undefined : given[position]))?.expression;
     if (value === undefined) return [];
     if (meaning === 'trace') return [{ kind: 'trace', values: [value], isFolded: true }];
     if (meaning === 'words') return [{ kind: 'words', value }];

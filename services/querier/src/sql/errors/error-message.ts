@@ -26,9 +26,6 @@ export function plainMessage(
   if (/expression depth limit|tree depth/i.test(message)) {
     return `the statement is nested too deeply: ${/limit of (\d+)/.exec(message)?.[1] ?? 1000} levels are allowed`;
   }
-  if (message === 'NameListToString NOT IMPLEMENTED') {
-    return 'a name has too many parts: at most a catalog, a schema and a table';
-  }
   if (
     /^Cannot (compare|mix) values of type (BIGINT and (type )?(TIMESTAMP|DATE)|(TIMESTAMP|DATE).* and (type )?BIGINT)/.test(
       message,

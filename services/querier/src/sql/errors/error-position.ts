@@ -52,6 +52,9 @@ function parameterPlace(sql: string, message: string): Place | undefined {
 }
 
 function operationPlace(message: string, tree: TreeNode): Place | undefined {
+  const macro = /^Macro "?(\w+)"?\(/.exec(message)?.[1]?.toLowerCase();
+  if (macro !== undefined)
+    return firstOf(tree, (node) => (node.function ?? node).function_name?.toLowerCase() === macro);
   const named = operators.find(([pattern]) => pattern.test(message));
   const calls = [...nodesOf(tree)].filter(
     (node) => typeof node.function_name === 'string' && offsetOf(node) !== undefined,

@@ -128,7 +128,7 @@ const binaryDigits: Readonly<Record<string, number>> = { INTEGER: 32, BIGINT: 64
 
 function precisionOf(type: string): Row {
   const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(type) ?? [];
-  const times: Readonly<Record<string, number>> = { TIMESTAMP_NS: 9, DATE: 0 };
+  const times: Readonly<Record<string, number>> = { TIMESTAMP_NS: 9, TIMESTAMPTZ_NS: 9, DATE: 0 };
   return {
     numeric_precision: precision === undefined ? (binaryDigits[type] ?? null) : Number(precision),
     numeric_scale: scale === undefined ? (type in binaryDigits ? 0 : null) : Number(scale),

@@ -80,7 +80,8 @@ async function firstRowsOfLayers(
   factsOf: () => Promise<FunctionFacts>,
 ): Promise<FirstRows | undefined> {
   const [last, sort, ...others] = layers.flatMap(({ select }) => modifiersOf(select).toReversed());
-  if (!isNode(last?.limit) || others.length > 0 || layers.some(mayHideOuterColumn)) return undefined;
+  if (last?.limit_type !== 'ROW_COUNT' || !isNode(last.limit)) return undefined;
+  if (others.length > 0 || layers.some(mayHideOuterColumn)) return undefined;
   const limit = Number(integerOf(last.limit));
   const offset = isNode(last.offset) ? Number(integerOf(last.offset)) : 0;
   const sorted = layers.slice(layers.findIndex(({ select }) => modifiersOf(select).includes(sort!)));

@@ -1,4 +1,4 @@
-// Makes a statement of a subquery. Its text is cut out, because the syntax tree has rounded the times in it.
+// Makes a statement of a subquery., by cutting out its text.
 import { quoteIdentifier, type SyntaxTree } from '@signaldb/duckdb';
 import { nodesOf, offsetOf, tokensOf } from '@signaldb/duckdb/syntax';
 import type { Layer } from './select-layers.ts';
@@ -6,12 +6,14 @@ import type { Layer } from './select-layers.ts';
 type Parse = (sql: string) => Promise<SyntaxTree>;
 
 const shapeOf = (tree: unknown): string =>
-  JSON.stringify(tree, (key, value) => (key === 'query_location' || key === 'named_param_map' ? undefined : value));
+  JSON.stringify(tree, (key, value) =>
+    key.startsWith('query_location') || key === 'named_param_map' ? undefined : value,
+  );
 
 /** The text within the innermost parentheses around all nodes of a layer. */
 function enclosedText({ select, within: { sql, tree } }: Layer): string | undefined {
   if (select === tree) return sql;
-  // The star that `FROM t` implies has the position 0.
+  // A join by a comma may have the position 0.
   const offsets = [...nodesOf(select)].flatMap((node) => offsetOf(node) || []).sort((a, b) => a - b);
   const [first, last] = [offsets[0], offsets.at(-1)].map(
     (offset) => Buffer.from(sql).toString('utf8', 0, offset).length,

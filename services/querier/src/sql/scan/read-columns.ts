@@ -1,4 +1,4 @@
-import { tokensOf } from '@signaldb/duckdb/syntax';
+import { nameOf, tokensOf } from '@signaldb/duckdb/syntax';
 import { signalTableOf } from '@signaldb/tables';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
 import { tableFunctionOf } from '../builtins/builtins.ts';
@@ -7,11 +7,7 @@ import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { type ReadColumns, shownOf, type TableView } from '../table-view.ts';
 
 /** The words and quoted names in SignalDB's own SQL. */
-export const namesIn = (sql: string): string[] =>
-  [...tokensOf(sql)].flatMap(({ kind, text }) => {
-    if (kind === 'quoted') return [text.slice(1, -1).replaceAll('""', '"')];
-    return kind === 'word' ? [text] : [];
-  });
+export const namesIn = (sql: string): string[] => [...tokensOf(sql)].flatMap((token) => nameOf(token) ?? []);
 
 const sourcesOf = ({ name, expression }: ShownColumn): string[] => (expression ? namesIn(expression) : [name]);
 

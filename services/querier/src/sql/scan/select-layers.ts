@@ -22,8 +22,8 @@ export interface Layer {
 /** All that WITH defines anywhere in a statement, by folded name. */
 export function definitionsOf({ tree, references }: CheckedStatement): ReadonlyMap<string, readonly Definition[]> {
   const entries = references.withNames.size > 0 ? [...nodesOf(tree)].flatMap((node) => node.cte_map?.map ?? []) : [];
-  const definitions = (entries as { key: string; value: { aliases: string[]; query: { node: TreeNode } } }[]).map(
-    ({ key, value }) => ({ name: key, query: value.query.node, renamesColumns: value.aliases.length > 0 }),
+  const definitions = (entries as { key: string; value: { aliases: string[]; query_node: TreeNode } }[]).map(
+    ({ key, value }) => ({ name: key, query: value.query_node, renamesColumns: value.aliases.length > 0 }),
   );
   return Map.groupBy(definitions, ({ name }) => foldedName(name));
 }

@@ -227,6 +227,7 @@ describe('results equal those of plain DuckDB', () => {
   it.each([
     'SELECT "log.odd", count(*) FROM logs GROUP BY 1 ORDER BY 1',
     'SELECT count(*) FROM logs LIMIT 1',
+    'SELECT count(*) FROM (SELECT time FROM logs LIMIT 10%)',
     'SELECT max("log.n"), (SELECT count(*) FROM logs) FROM logs',
     `SELECT max(j['severity_text']) FROM (logs JOIN range(1) ON true) j`,
     `SELECT count(*) FROM logs, (DESCRIBE logs) WHERE column_name = 'body'`,

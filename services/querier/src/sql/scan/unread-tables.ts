@@ -1,6 +1,6 @@
 // Tools ask for the columns of a query by wrapping it in `LIMIT 0` or `WHERE 1 = 0`.
 import { foldedName, isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
-import { hasExactNumbers, integerOf, textOf } from '../bounds/constants.ts';
+import { integerOf } from '../bounds/constants.ts';
 import { conjuncts, tableOf } from '../bounds/row-conditions.ts';
 import { tableFunctionOf } from '../builtins/builtins.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
@@ -14,11 +14,9 @@ const comparisons: Readonly<Record<string, (a: bigint, b: bigint) => boolean>> =
 };
 
 function isFalse(condition: TreeNode): boolean {
-  // The parser represents FALSE as a cast.
-  if (condition.class === 'CAST')
-    return textOf(condition.child as TreeNode) === 'f' && (condition.cast_type as TreeNode).id === 'BOOLEAN';
+  if (condition.literal?.kind === 'BOOLEAN') return condition.literal.text === 'false';
   const compare = comparisons[String(condition.type)];
-  if (compare === undefined || !hasExactNumbers(condition)) return false;
+  if (compare === undefined) return false;
   const [a, b] = [integerOf(condition.left as TreeNode), integerOf(condition.right as TreeNode)];
   return a !== undefined && b !== undefined && !compare(a, b);
 }

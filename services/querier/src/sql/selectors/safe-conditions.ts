@@ -3,6 +3,7 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import type { ShownColumn } from '../../columns/shown-columns.ts';
+import { integerOf, textOf } from '../bounds/constants.ts';
 import { conjuncts, isKnown, namesIn } from '../bounds/row-conditions.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 
@@ -18,16 +19,16 @@ const operators: ReadonlyMap<unknown, string> = new Map([
 
 /** Undefined unless the node is a constant to whose type the column's values need no cast that can fail. */
 function literalOf(node: TreeNode, { type }: ShownColumn): string | undefined {
-  if (node.class !== 'CONSTANT') return undefined;
-  const { type: own, value } = node.value as { type: { id: string }; value?: unknown };
-  if (type === 'VARCHAR' && own.id === type && typeof value === 'string') return quoteLiteral(value);
-  const areIntegers = [type, own.id].every((name) => name === 'INTEGER' || name === 'BIGINT');
-  return areIntegers && Number.isSafeInteger(value) ? String(value) : undefined;
+  const [text, integer] = [textOf(node), integerOf(node)];
+  if (text !== undefined) return type === 'VARCHAR' ? quoteLiteral(text) : undefined;
+  const isBigint = integer !== undefined && BigInt.asIntN(64, integer) === integer;
+  return isBigint && (type === 'INTEGER' || type === 'BIGINT') ? String(integer) : undefined;
 }
 
 function safeSql(node: TreeNode, columns: readonly ShownColumn[]): string | undefined {
-  const operator = operators.get(node.function_name ?? node.type);
-  const [left, ...right] = node.children ?? [node.left, node.right].filter(isNode);
+  const operator = operators.get(node.is_operator ? node.function_name : node.type);
+  const operands = node.arguments?.map(({ expression }) => expression) ?? node.children;
+  const [left, ...right] = operands ?? [node.left, node.right].filter(isNode);
   const column = left?.column_names?.length === 1 && columns.find(({ name }) => name === left.column_names![0]);
   if (!operator || !column || (operator === 'LIKE' && column.type !== 'VARCHAR')) return undefined;
   const name = quoteIdentifier(column.name);

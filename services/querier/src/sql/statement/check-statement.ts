@@ -29,8 +29,10 @@ import type { CheckedStatement, CheckedView, StatementRules, TableMeaning } from
 import { checkView } from './checked-view.ts';
 import { bareText, type CopiedText } from './copied-text.ts';
 import { builtinTableFunctionNames, insteadOf, isFunctionRefused, isTableFunctionAllowed } from './function-rules.ts';
+import { checkNodes } from './known-nodes.ts';
 import { otherStatement } from './other-statements.ts';
 import { showStatement } from './show-statement.ts';
+import { withTablePlaces } from './table-places.ts';
 
 /**
  * Checks a statement before any part of it is bound. It must be one SELECT (or FROM, VALUES, DESCRIBE, SHOW, SUMMARIZE,
@@ -45,8 +47,8 @@ export async function checkStatement(given: string, rules: StatementRules): Prom
   const before = blankText(sql.slice(0, explain?.end ?? 0));
   const query = before + sql.slice(before.length);
   const tree = await parseSelect(query, rules, explain !== undefined);
-  const references = referencesOf(tree);
-  const shown = showStatement(tree, references.shows);
+  const references = withTablePlaces(query, referencesOf(tree));
+  const shown = showStatement(query, tree, references.shows);
   if (shown !== undefined) return checkStatement(shown, rules);
 
   const { edits, ...first } = await checkReferences(query, tree, references, rules);
@@ -207,7 +209,9 @@ async function parseSelect(sql: string, rules: StatementRules, isExplained = fal
     const index = statementStarts(sql)[1] ?? 0;
     throw invalidAt(sql, index, `one statement at a time, not ${tree.statements.length}; run them separately`);
   }
-  return (statement as { readonly node: TreeNode }).node;
+  const { node } = statement as { readonly node: TreeNode };
+  checkNodes(sql, node);
+  return node;
 }
 
 /** Refuses functions that do more than compute, and too many tables. */

@@ -46,6 +46,11 @@ describe('a statement in disguise', () => {
     ['INSERT with escapes', (bad: string) => `INSERT INTO items SELECT E'\\'; ${bad} --'`],
     ['INSERT behind WITH', (bad: string) => `WITH a AS (SELECT $a$ ) INSERT INTO items SELECT $a$) ${bad}`],
     ['CREATE TABLE with escapes', (bad: string) => `CREATE TABLE t (a TEXT DEFAULT E'\\''); ${bad} --')`],
+    ['a body of WITH', (bad: string) => `WITH a AS (${bad}) FROM a`],
+    ['an unused body of WITH', (bad: string) => `EXPLAIN ANALYZE WITH a AS (${bad}) SELECT 1`],
+    ['a body of WITH before INSERT', (bad: string) => `WITH a AS (${bad}) INSERT INTO items VALUES ('a')`],
+    ['a body of WITH in CREATE TABLE', (bad: string) => `CREATE TABLE t AS WITH a AS (${bad}) SELECT 1 AS n`],
+    ['a name in backticks', (bad: string) => `CREATE TABLE t (\`'\` TEXT); ${bad} --')`],
     ['a blank beyond ASCII', (bad: string) => `explain\u00a0${bad}`],
   ])('is rejected, and nothing of it runs: %s', async (_, disguise) => {
     const before = readdirSync(folder).sort();
@@ -55,6 +60,21 @@ describe('a statement in disguise', () => {
     await expect(querier.get({ kind: 'write', sql })).rejects.toMatchObject(refused);
     await expect(querier.call(describeStatement, { sql })).rejects.toMatchObject(refused);
     expect(readdirSync(folder).sort()).toEqual(before);
+  });
+});
+
+it.each([
+  ['WITH a AS (DELETE FROM items RETURNING *) FROM a', /^line 1, column 1: DELETE can’t be part of a query/],
+  ["WITH a AS (INSERT INTO items VALUES ('a')) SELECT 1", /INSERT can’t be part of a query/],
+  ["WITH a AS (UPDATE items SET a = 'b') SELECT 1", /UPDATE can’t be part of a query/],
+  ['WITH duckdb_views AS (SELECT 1) FROM (PIVOT items ON a IN (SELECT sql FROM duckdb_views))', /only queries/],
+  ['SHOW temp_directory', /^line 1, column 6: there is no table temp_directory/],
+  ['FROM (SHOW temp_directory)', /SHOW can’t be part of another statement/],
+  ['FROM signaldb.other.main.traces', /there is no table signaldb\.other\.main\.traces/],
+  ['SELECT ?, count(*) OVER w FROM items WINDOW w AS (ROWS ? PRECEDING)', /^line 1, column 56: this \? would get/],
+])('rejects %s', async (sql, details) => {
+  await expect(querier.call(describeStatement, { sql })).rejects.toMatchObject({
+    details: expect.stringMatching(details),
   });
 });
 
@@ -92,6 +112,9 @@ describe('a statement with odd blanks and comments', () => {
     ['SELECT t.name FROM signaldb /* a */ . -- b\n "default" . traces t', 1],
     ['/* ü */ EXPLAIN/**/ANALYZE /* " */SELECT "default".traces.name FROM "default".traces', 1],
     ['explain (SELECT 1)', 1],
+    ['SELECT t.name AS `--` FROM t: `default`.traces', 1],
+    ['SHOW "default".items', 1],
+    ["SELECT 'ü' FROM (DESCRIBE main.items), (TABLE main.traces), (SUMMARIZE main.items)", 1],
     ['EXPLAIN (ANALYZE, FORMAT json) SELECT 1', 1],
     ["SELECT 'ü' AS a, count(*) FROM information_schema.schemata", 1],
   ])('is run as it is meant: %.60s', async (sql, rows) => {

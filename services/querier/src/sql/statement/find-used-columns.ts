@@ -21,7 +21,9 @@ export const namedColumns = (statement: CheckedStatement): string[] =>
 /** All names that may be those of columns. In `body.lower()`, the parser takes the column for a schema. */
 function namesIn(tree: TreeNode): string[] {
   return [...nodesOf(tree)]
-    .flatMap((node) => [node.column_names, node.using_columns, node.schema, node.catalog].flat())
+    .flatMap((node) =>
+      [node.column_names, node.using_columns, node.function_name && node.qualified_name?.path?.slice(0, -1)].flat(),
+    )
     .flatMap((name) => (typeof name === 'string' ? [name] : []));
 }
 

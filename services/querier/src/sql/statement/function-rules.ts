@@ -21,6 +21,7 @@ const builtins = new Set(builtinTableFunctions.map(({ name }) => name));
  */
 const refusedFunctions = new Set([
   'combine',
+  'combine_aggr',
   'create_sort_key',
   'current_query',
   'current_setting',
@@ -29,6 +30,7 @@ const refusedFunctions = new Set([
   'get_block_size',
   'getenv',
   'getvariable',
+  'index_key',
   'json_execute_serialized_sql',
   'json_serialize_plan',
   'nextval',
@@ -37,8 +39,10 @@ const refusedFunctions = new Set([
   'pg_get_viewdef',
   'pg_sleep',
   'setseed',
+  'setval',
   'sleep_ms',
   'stats',
+  'to_aggregate_state',
   'write_log',
 ]);
 
@@ -48,7 +52,7 @@ export function isTableFunctionAllowed(name: string): boolean {
 
 export function isFunctionRefused(name: string): boolean {
   const lower = name.toLowerCase();
-  return refusedFunctions.has(lower) || lower.startsWith('__internal');
+  return refusedFunctions.has(lower) || lower.startsWith('__');
 }
 
 /** The names of SignalDB's own functions for FROM. */

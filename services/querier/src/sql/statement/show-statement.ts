@@ -1,4 +1,4 @@
-import { isNode, type TreeNode } from '@signaldb/duckdb/syntax';
+import { isNode, isWord, type TreeNode, tokensOf } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 
 const listings: Readonly<Record<string, string>> = {
@@ -12,17 +12,21 @@ const listings: Readonly<Record<string, string>> = {
 
 /**
  * The query that answers a SHOW statement. DuckDB itself would list the contents of its session, not those of the
- * tenant. Undefined for any other statement.
+ * tenant, and would take a name for that of a setting. Undefined for any other statement.
  * @throws GrpcError INVALID_ARGUMENT if SHOW doesn't support the argument
  */
-export function showStatement(tree: TreeNode, shows: readonly string[]): string | undefined {
+export function showStatement(sql: string, tree: TreeNode, shows: readonly string[]): string | undefined {
   if (shows.length === 0) return undefined;
   const [shown] = shows;
   const name = shown!.replaceAll('"', '');
   const from = tree.from_table;
   const isAlone = isNode(from) && from.type === 'SHOW_REF' && !tree.where_clause;
   const listing = Object.hasOwn(listings, name) ? listings[name] : undefined;
-  if (isAlone && from.show_type === 'SHOW_UNQUALIFIED' && listing !== undefined) return listing;
+  if (isAlone && from.show_type === 'SHOW_SPECIAL' && listing !== undefined) return listing;
+  const [first] = tokensOf(sql);
+  // DESC has the same length, so positions stay the same.
+  if (isAlone && from.show_type === 'SHOW' && isWord(first, 'SHOW'))
+    return `${sql.slice(0, first!.start)}DESC${sql.slice(first!.end)}`;
   throw new GrpcError(
     Status.INVALID_ARGUMENT,
     isAlone

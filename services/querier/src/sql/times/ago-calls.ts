@@ -41,8 +41,8 @@ function* comparedWithTime(statement: CheckedStatement): Generator<[TreeNode, 'n
 
 /** A cast of nanoseconds to a time fails only when it runs, so trying wouldn't find it. */
 function* castToTimes(tree: TreeNode): Generator<[TreeNode, 'timestamp']> {
-  for (const { class: kind, cast_type: type, child } of nodesOf(tree)) {
-    if (kind === 'CAST' && isNode(type) && isNode(child) && /^(DATE|TIME)/.test(String(type.id)))
+  for (const { class: kind, type_expr: type, child } of nodesOf(tree)) {
+    if (kind === 'CAST' && isNode(type) && isNode(child) && /^(DATE|TIME)/i.test(String(type.type_name)))
       yield [child, 'timestamp'];
   }
 }

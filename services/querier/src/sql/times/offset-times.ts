@@ -3,7 +3,7 @@
 import type { Parameter } from '@signaldb/duckdb';
 import { nodesOf, offsetOf, type TextEdit, type TreeNode } from '@signaldb/duckdb/syntax';
 import { textOf } from '../bounds/constants.ts';
-import { namesIn } from '../bounds/row-conditions.ts';
+import { conversions, namesIn } from '../bounds/row-conditions.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 
 /** The edits that convert the texts in a statement. */
@@ -51,13 +51,13 @@ function inUtc(text: string): string | undefined {
 
 /** The expressions that are compared with a TIMESTAMP in UTC. */
 function comparedWithUtc(statement: CheckedStatement): TreeNode[] {
-  if (statement.views.length === 0 && !statement.functions.includes('from_ns')) return [];
+  if (statement.views.length === 0 && !statement.functions.some((name) => conversions.has(name))) return [];
   const found = new Set<TreeNode>();
   for (const select of nodesOf(statement.tree)) {
     if (select.type !== 'SELECT_NODE') continue;
     const columns = utcColumnsOf(select, statement);
     const isUtc = ({ function_name: name, column_names: path }: TreeNode): boolean =>
-      name === 'from_ns' || columns.has(path?.join('.').toLowerCase() ?? '');
+      conversions.has(String(name)) || columns.has(path?.join('.').toLowerCase() ?? '');
     for (const node of ownNodesOf(select)) {
       const operands = operandsOf(node);
       if (operands.some(isUtc)) for (const operand of operands) found.add(operand);
@@ -85,5 +85,5 @@ const ownNodesOf = (select: TreeNode): Iterable<TreeNode> =>
 function operandsOf(node: TreeNode): readonly TreeNode[] {
   if (node.class === 'COMPARISON') return [node.left, node.right] as TreeNode[];
   if (node.class === 'BETWEEN') return [node.input, node.lower, node.upper] as TreeNode[];
-  return node.type === 'COMPARE_IN' || node.type === 'COMPARE_NOT_IN' ? (node.children ?? []) : [];
+  return node.type === 'COMPARE_IN' ? (node.children ?? []) : [];
 }

@@ -1,4 +1,4 @@
-import { isWord, type Token } from '@signaldb/duckdb/syntax';
+import { findName, isWord, nameOf, type Token } from '@signaldb/duckdb/syntax';
 import { RewrittenText, type TokenRange } from './rewritten-text.ts';
 import { StatementCursor } from './statement-cursor.ts';
 import type { ChangeStatement, InsertStatement } from './write-statement.ts';
@@ -124,13 +124,22 @@ export abstract class ChangeWriter extends StatementCursor {
       out.add(' coalesce(');
       out.copy([at, at + 1]);
       out.add(',');
-      out.copy(alias);
-      out.add('.');
-      out.copyToken(column);
+      if (this.#isAddedToTime(at, column)) out.add('NULL::INTERVAL');
+      else {
+        out.copy(alias);
+        out.add('.');
+        out.copyToken(column);
+      }
       out.add(')');
       start = at + 1;
     }
     out.copy([start, value[1]]);
+  }
+
+  #isAddedToTime(at: number, column: Token): boolean {
+    const { columns, types } = this.table;
+    const type = types[columns.indexOf(findName(columns, nameOf(column) ?? '') ?? '')];
+    return type?.startsWith('TIMESTAMP') === true && ['+', '-'].includes(this.tokens[at - 1]!.text);
   }
 
   #isTyped(at: number, [from, to]: TokenRange): boolean {
@@ -147,7 +156,7 @@ export abstract class ChangeWriter extends StatementCursor {
       if (column.text === '(') throw this.refused('assign each column by itself: SET a = 1, b = 2', from);
       if (this.tokens[from + 1]?.text !== '=' || from + 2 >= to)
         throw this.refused('expected a column, = and a value', from);
-      const name = column.kind === 'quoted' ? column.text.slice(1, -1).replaceAll('""', '"') : column.text;
+      const name = nameOf(column) ?? column.text;
       if (this.table.keys.some((key) => key.toLowerCase() === name.toLowerCase()))
         throw this.refused(
           `${name} is part of the primary key and can’t be changed; insert a row with the new key, and delete the old one`,

@@ -1,4 +1,4 @@
-import { isWord, type Token } from '@signaldb/duckdb/syntax';
+import { isWord, nameOf, type Token } from '@signaldb/duckdb/syntax';
 import { invalidAt } from '../errors/sql-errors.ts';
 import { bareText, type CopiedText } from '../statement/copied-text.ts';
 
@@ -51,10 +51,10 @@ export class StatementCursor {
 
   /** Reads a name. */
   protected name(what: string): string {
-    const token = this.next;
-    if (token?.kind !== 'word' && token?.kind !== 'quoted') throw this.refused(`expected ${what}`);
+    const name = nameOf(this.next);
+    if (name === undefined) throw this.refused(`expected ${what}`);
     this.at++;
-    return token.kind === 'quoted' ? token.text.slice(1, -1).replaceAll('""', '"') : token.text;
+    return name;
   }
 
   /** @param of `column` if another name follows after a dot */

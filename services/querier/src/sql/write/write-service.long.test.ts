@@ -373,7 +373,7 @@ describe('a write is described', () => {
   });
 
   it.each<[sql: string, code: number, message: RegExp]>([
-    ['CREATE TABLE t (a INT', Status.INVALID_ARGUMENT, /^line 1, column 22: syntax error/],
+    ['CREATE TABLE t (a INT', Status.INVALID_ARGUMENT, /^line 1, column 19: syntax error/],
     ['CREATE TABLE t (a INTT)', Status.INVALID_ARGUMENT, /Type with name INTT does not exist/],
     ['CREATE TABLE select (a INT)', Status.INVALID_ARGUMENT, /^line 1, column 14: syntax error at or near "select"/],
     ['CREATE TABLE "a b" (a INT)', Status.INVALID_ARGUMENT, /^line 1, column 14: "a b" isn’t a valid table name/],

@@ -2,6 +2,7 @@
 // the overflow column instead of its own, and a level may be a guess. A row for which the condition can't be decided is
 // kept and reported.
 import { quoteIdentifier } from '@signaldb/duckdb';
+import { nameOf, tokensOf } from '@signaldb/duckdb/syntax';
 import { signalTables } from '@signaldb/tables';
 import { type Condition, type Predicate, parseCondition, type ValueKind } from '../../retention-condition.ts';
 import { type Attribute, attributeTestSql, hasOverflowSql, isNegative } from './attribute-test.ts';
@@ -145,12 +146,9 @@ function byTests(condition: Condition, attributeOf: (name: string) => Attribute 
   };
 }
 
-/** A string, a comment, a name in double quotes, or a plain name. */
-const token = /'(?:[^']|'')*'|--.*|"((?:[^"]|"")+)"|([A-Za-z_]\w*)/g;
-
 /** Any other SQL sees only the columns. If it names an overflow column, it takes care of the values in there. */
 function asWhole(where: string, attributeOf: (name: string) => Attribute | undefined): Translated {
-  const names = [...where.matchAll(token)].flatMap(([, quoted, plain]) => quoted?.replaceAll('""', '"') ?? plain ?? []);
+  const names = [...tokensOf(where)].flatMap((token) => nameOf(token) ?? []);
   const attributes = names
     .flatMap((name) => attributeOf(name) ?? [])
     .filter(({ overflow }) => !names.some((name) => name.toLowerCase() === overflow));

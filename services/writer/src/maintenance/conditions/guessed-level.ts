@@ -119,7 +119,7 @@ export function guessedLevelSql(hasColumn: (name: string) => boolean): string {
     ...(hasColumn('log.severity_number')
       ? [`(TRY_CAST("log.severity_number"::VARCHAR AS SMALLINT)::INTEGER + 3) // 4 = (severity_number + 3) // 4`]
       : []),
-    `list_bool_and([list_contains(${wordsOfLevel}, word) FOR word IN ${wordsOfKeys} IF NOT word ~ ${quoteLiteral(ignoredValue)}])`,
+    `list_bool_and([list_contains(${wordsOfLevel}, word) FOR word IN ${wordsOfKeys} IF NOT regexp_full_match(word, ${quoteLiteral(ignoredValue)})])`,
   ];
   return `(CASE WHEN severity_number = 0 THEN (${suggestsLevel}) IS TRUE
     WHEN NOT (${isPushed} OR ${isDerived}) THEN list_has_any(${wordsOfOtherLevels}, ${shownWords}) IS TRUE

@@ -107,7 +107,7 @@ function time(text: string, type: string, { date_format, timestamp_format }: Spe
   // DuckDB reads a zone only after seconds, and no space before an offset.
   const withSeconds = String.raw`regexp_replace(${text}, '^([^:]+:\d\d)($|[^:])', '\1:00\2')`;
   const joined = String.raw`regexp_replace(regexp_replace(${withSeconds}, ' ?(UTC|Z)$', 'Z'), ' ([-+])', '\1')`;
-  const iso = type === 'TIMESTAMP_NS' ? joined : `${cast(joined, 'TIMESTAMPTZ')}::TIMESTAMP`;
+  const iso = type === 'TIMESTAMP_NS' ? cast(joined, 'TIMESTAMPTZ_NS') : `${cast(joined, 'TIMESTAMPTZ')}::TIMESTAMP`;
   const isIso = matches(text, String.raw`\d{4}[-/]\d\d?[-/]\d\d?([T ]${clock})?|-?infinity`);
   return `coalesce(${[...formatted, only(isIso, cast(iso, type))].join(', ')})`;
 }
