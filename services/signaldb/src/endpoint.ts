@@ -45,7 +45,7 @@ export async function unreachable({ url, tls }: Endpoint, setting: string, reaso
   return Object.assign(new UnreachableError(`SignalDB at ${url} can't be reached: ${text}`), { isTransient });
 }
 
-/** Sends an HTTP request. `setting` is the one that has the URL. @throws UnreachableError, or Error for the status 401 */
+/** Sends an HTTP request. `setting` is the one that has the URL. @throws UnreachableError, or Error for the status 401 and for a redirect */
 export async function send(
   endpoint: Endpoint,
   setting: string,
@@ -61,5 +61,11 @@ export async function send(
     throw await unreachable(endpoint, setting, message || code || error.message);
   });
   if (response.status === 401 && credentials) throw notAuthenticated(credentials);
+  const location = response.status >= 300 && response.status < 400 && response.headers.get('location');
+  if (location) {
+    // Its query may have a secret.
+    const { origin, pathname } = URL.parse(location, url) ?? new URL(url);
+    throw new Error(`${url} redirects to ${origin}${pathname}; give SignalDB's final address in the setting ${setting}`);
+  }
   return response;
 }
