@@ -65,7 +65,7 @@ export async function send(
   if (location) {
     // Its query may have a secret.
     const { origin, pathname } = URL.parse(location, url) ?? new URL(url);
-    throw new Error(`${url} redirects to ${origin}${pathname}; give SignalDB's final address in the setting ${setting}`);
+    throw new Error(`${url} redirects to ${origin}${pathname}; give the final address in the setting ${setting}`);
   }
   return response;
 }

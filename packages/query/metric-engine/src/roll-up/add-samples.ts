@@ -32,12 +32,12 @@ export class SampleReader {
     const walk = this.#walk;
     // Hours in which siblings meet come from data files.
     const alone = blocks.map((block) => ({ ...block, rows: { ...block.rows, siblings: undefined } }));
-    const packed = new PackedSeries(this.#store, walk, alone);
+    const packed = new PackedSeries(this.#store, walk, alone, (high) => walk.windows.has(high));
     for await (const [number, stored] of packed.read()) {
       const low = packed.numbers.firstOf(number);
       const high = packed.numbers.secondOf(number);
       const series = walk.windows.seriesOf(low, high, walk.groupOf(stored.labels));
-      if (series >= 0) walk.windows.addSamples(series, stored, timesOf(low, high));
+      walk.windows.addSamples(series, stored, timesOf(low, high));
     }
   }
 

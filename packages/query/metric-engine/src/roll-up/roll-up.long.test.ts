@@ -1,5 +1,5 @@
 // Random points give the same results with and without segments. `SEED=n` tries other points.
-import { beforeAll, describe, expect, it } from '@jest/globals';
+import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
 import { parseSelector, rangeQuery, type SeriesSource, withOneSpelling } from '@signaldb/promql';
 import { policyOf } from '@signaldb/query-kit/policy';
@@ -11,6 +11,7 @@ import { sourceOfTenants } from '../several-tenants.ts';
 import { inScope, otlpMetric, otlpRequest, type TestPoint } from '../testing/otlp-points.ts';
 import { rolledUpStore, segmentsOf } from '../testing/rolled-up-store.ts';
 import { inBatches, storeOf, textOf } from '../testing/test-store.ts';
+import { SampleUnpacker } from './samples/packed-samples.ts';
 
 /** Ten hours around midnight. */
 const t0 = Date.UTC(2026, 0, 1, 19);
@@ -223,6 +224,16 @@ describe('PromQL', () => {
       expect([query, ...store.listedHours]).toEqual([query]);
       await expectSame(store, query, range);
     }
+  });
+
+  it('unpacks no page of another share of a walk', async () => {
+    using unpack = jest.spyOn(SampleUnpacker.prototype, 'take');
+    const source = seriesSourceOf(storeWith());
+    const ask = (own: SeriesSource) => rangeQuery('sum(rate(x[5m]))', { ...hourly, stepMs: 600_000 }, { source: own });
+    await ask({ ...source, walk: (walk) => source.walk!({ ...walk, windows: Object.assign(walk.windows, { has: () => false }) }) });
+    expect(unpack).not.toHaveBeenCalled();
+    await ask(source);
+    expect(unpack).toHaveBeenCalled();
   });
 
   it.each(['rate(X[5m])', 'rate(X[1m])', 'sum(rate(X[1h15s]))', 'increase(X[2h])', 'irate(X[4m])', 'X'])(

@@ -91,13 +91,19 @@ export class OpenWindows {
     return { from: firstFrom(startMs) | 0, to: firstFrom(endMs + this.rangeMs) | 0 };
   }
 
+  /** Whether a series belongs to this share, by the high half of its hash. */
+  has(high: number): boolean {
+    const { share, shares } = this.#options;
+    return shares === 1 || (high >>> 1) % shares === share;
+  }
+
   /**
    * Finds or adds the series with a 64-bit hash. The result is valid until `advance`, and -1 for another share's series.
    * @throws TooManyWindows
    */
   seriesOf(low: number, high: number, group: number): number {
-    const { share, shares, numbersMax } = this.#options;
-    if (shares > 1 && (high >>> 1) % shares !== share) return -1;
+    const { numbersMax } = this.#options;
+    if (!this.has(high)) return -1;
     const series = this.#series.numberOf(low, high) * this.#seriesSize;
     const end = series + this.#seriesSize;
     if (end > this.#numbers.length) {

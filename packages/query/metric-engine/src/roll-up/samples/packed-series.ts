@@ -43,8 +43,8 @@ interface Batch {
   readonly bytesPerCell: number;
 }
 
-/** The estimate for the first batch. An hour of a usual series takes a fifth of it. */
-const firstBytesPerCell = 1024;
+/** The estimate for the first batch. An hour of a usual series takes a tenth of it, and a sample each second 14 times as much. */
+const firstBytesPerCell = 2048;
 const noCells: Uint8Array = Buffer.alloc(0);
 const noRows = new Uint32Array(0);
 
@@ -91,8 +91,11 @@ export class PackedSeries {
   readonly #families: ReturnType<typeof rowsByKey>;
   readonly #unpackers: SampleUnpacker[] = [];
 
-  /** @param blocks in the order of their days */
-  constructor(store: MetricStore, selection: Selection, blocks: readonly WantedRows[]) {
+  /**
+   * @param blocks in the order of their days
+   * @param isWanted chooses series by the high half of their hash. It must not divide a family
+   */
+  constructor(store: MetricStore, selection: Selection, blocks: readonly WantedRows[], isWanted = (_high: number) => true) {
     [this.#store, this.#selection, this.#blocks] = [store, selection, blocks];
     const capacity = blocks.reduce((sum, { rows }) => sum + rows.hours.length, 0);
     this.#rows = new Int32Array(3 * capacity);
@@ -108,7 +111,7 @@ export class PackedSeries {
     for (const [number, block] of blocks.entries()) {
       const { low, high, siblings } = block.rows;
       for (let position = 0; position < low.length; position++) {
-        if (hoursOf(block, position) === 0) continue;
+        if (hoursOf(block, position) === 0 || !isWanted(high[position]!)) continue;
         const series = this.numbers.numberOf(low[position]!, high[position]!);
         this.#rows[3 * count] = number;
         this.#rows[3 * count + 1] = position;
