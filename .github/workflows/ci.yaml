@@ -1,4 +1,4 @@
-# Runs .ci/run on every change. A tag such as v0.7.0 also publishes a release under the repository's owner.
+# Runs .ci/run on every change. A tag such as v0.8.0 also publishes a release under the repository's owner.
 name: CI
 
 on:

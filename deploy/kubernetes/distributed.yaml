@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -37,7 +37,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -89,7 +89,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -144,7 +144,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -170,7 +170,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -190,7 +190,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -230,7 +230,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -250,7 +250,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -270,7 +270,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -291,7 +291,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -302,7 +302,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 data:
   limits.yaml: "defaults: {}"
 ---
@@ -314,7 +314,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 data:
   config.yaml: |
     acceptor:
@@ -347,7 +347,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -378,7 +378,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -406,7 +406,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -437,7 +437,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -464,7 +464,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -490,7 +490,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -518,7 +518,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -543,7 +543,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -569,7 +569,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -594,7 +594,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 2
   selector:
@@ -609,7 +609,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: router
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: b8bc6e1804c01bd2a41fa73666940b776eb440602d2a0a46e542330b1d31be8e
     spec:
@@ -628,7 +628,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: router
-          image: signaldb/router:0.7.0
+          image: signaldb/router:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -697,7 +697,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 2
   minReadySeconds: 5
@@ -714,7 +714,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: acceptor
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: ec5cbfa5ea45fc6d07fae25511b04e95943699184f8dd124bad1afcbac14636c
     spec:
@@ -733,7 +733,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: acceptor
-          image: signaldb/acceptor:0.7.0
+          image: signaldb/acceptor:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -821,7 +821,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 1
   selector:
@@ -837,7 +837,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: flowctl
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
@@ -856,7 +856,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: flowctl
-          image: signaldb/flowctl:0.7.0
+          image: signaldb/flowctl:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -939,7 +939,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 2
   selector:
@@ -955,7 +955,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: querier
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: 00742686dadc7ca211053b59d85c3dca236bc530bdafac6cdfd16c8a2993f77b
     spec:
@@ -974,7 +974,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: querier
-          image: signaldb/querier:0.7.0
+          image: signaldb/querier:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -1057,7 +1057,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 1
   selector:
@@ -1073,7 +1073,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: runner
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: 7b3b06505851a8f6c8f1c5529ecce4b9cd538a2f961c4e213d84a62b8ebf9a43
     spec:
@@ -1092,7 +1092,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: runner
-          image: signaldb/runner:0.7.0
+          image: signaldb/runner:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -1169,7 +1169,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 2
   selector:
@@ -1185,7 +1185,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: writer
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
@@ -1204,7 +1204,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: writer
-          image: signaldb/writer:0.7.0
+          image: signaldb/writer:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false

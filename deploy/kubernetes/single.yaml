@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   podSelector:
     matchLabels:
@@ -39,7 +39,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -60,7 +60,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -71,7 +71,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 data:
   limits.yaml: "defaults: {}"
 ---
@@ -83,7 +83,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 data:
   config.yaml: |
     acceptor:
@@ -116,7 +116,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -144,7 +144,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -170,7 +170,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   type: ClusterIP
   selector:
@@ -195,7 +195,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -238,7 +238,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: single
-    app.kubernetes.io/version: "0.7.0"
+    app.kubernetes.io/version: "0.8.0"
 spec:
   replicas: 1
   selector:
@@ -254,7 +254,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: single
-        app.kubernetes.io/version: "0.7.0"
+        app.kubernetes.io/version: "0.8.0"
       annotations:
         checksum/config: 2d67714d412a0f101bbff9b5ca1b372fb0a3d36240930bd90871f713ec1e4769
     spec:
@@ -273,7 +273,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: single
-          image: signaldb/signaldb:0.7.0
+          image: signaldb/signaldb:0.8.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
