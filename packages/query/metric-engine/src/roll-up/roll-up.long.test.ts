@@ -230,7 +230,10 @@ describe('PromQL', () => {
     using unpack = jest.spyOn(SampleUnpacker.prototype, 'take');
     const source = seriesSourceOf(storeWith());
     const ask = (own: SeriesSource) => rangeQuery('sum(rate(x[5m]))', { ...hourly, stepMs: 600_000 }, { source: own });
-    await ask({ ...source, walk: (walk) => source.walk!({ ...walk, windows: Object.assign(walk.windows, { has: () => false }) }) });
+    await ask({
+      ...source,
+      walk: (walk) => source.walk!({ ...walk, windows: Object.assign(walk.windows, { has: () => false }) }),
+    });
     expect(unpack).not.toHaveBeenCalled();
     await ask(source);
     expect(unpack).toHaveBeenCalled();

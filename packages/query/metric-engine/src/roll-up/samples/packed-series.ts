@@ -95,7 +95,12 @@ export class PackedSeries {
    * @param blocks in the order of their days
    * @param isWanted chooses series by the high half of their hash. It must not divide a family
    */
-  constructor(store: MetricStore, selection: Selection, blocks: readonly WantedRows[], isWanted = (_high: number) => true) {
+  constructor(
+    store: MetricStore,
+    selection: Selection,
+    blocks: readonly WantedRows[],
+    isWanted = (_high: number) => true,
+  ) {
     [this.#store, this.#selection, this.#blocks] = [store, selection, blocks];
     const capacity = blocks.reduce((sum, { rows }) => sum + rows.hours.length, 0);
     this.#rows = new Int32Array(3 * capacity);
