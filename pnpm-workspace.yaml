@@ -16,13 +16,18 @@ packages:
   - examples/ledgers
   - examples/raft
   - examples/write-protocol
-onlyBuiltDependencies:
-  - '@bufbuild/buf'
-  - esbuild
-ignoredBuiltDependencies:
-  - koffi
-  - protobufjs
-  - unrs-resolver
+allowBuilds:
+  '@bufbuild/buf': true
+  '@parcel/watcher': false
+  esbuild: true
+  koffi: false
+  protobufjs: false
+  unrs-resolver: false
+# npx fetches the pinned pnpm, so pnpm needn't manage its own version in the lock file.
+pmOnFail: ignore
+# Versions are pinned, and may be newer than a day.
+minimumReleaseAge: 0
+updateNotifier: false
 ignoreWorkspaceCycles: true
 # @grafana/data brings a map library for one type, and its translations bring a linter.
 overrides:
