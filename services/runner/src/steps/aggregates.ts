@@ -30,7 +30,8 @@ function isMergeable(select: TreeNode | undefined): boolean {
     call.alias ||
     call.distinct ||
     call.export_state ||
-    (call.arguments?.length ?? 0) > 1
+    // A querier of 0.7 calls them children.
+    ((call.arguments ?? call.children)?.length ?? 0) > 1
   )
     return false;
   return [...functions, 'count_star'].includes(call.function_name ?? '');

@@ -22,7 +22,7 @@ const textNanos = String.raw`CAST(rpad(regexp_extract(CAST(moment AS VARCHAR), '
  */
 const toNs = `CASE
   WHEN typeof(moment) SIMILAR TO '.*INT|U?INTEGER|DOUBLE|DECIMAL.*' THEN CAST(moment AS BIGINT)
-  WHEN typeof(moment) = 'TIMESTAMP_NS' THEN epoch_ns(CAST(moment AS TIMESTAMP_NS))
+  WHEN typeof(moment) IN ('TIMESTAMP_NS', 'TIMESTAMPTZ_NS') THEN epoch_ns(CAST(moment AS TIMESTAMP_NS))
   WHEN ${zoned('moment')} >= TIMESTAMPTZ '2262-04-11 23:47:16.854775+00' THEN 9223372036854775807
   WHEN ${zoned('moment')} <= TIMESTAMPTZ '1677-09-21 00:12:43.145224+00' THEN -9223372036854775807
   ELSE epoch_us(${zoned('moment')}) * 1000 + CASE WHEN typeof(moment) = 'VARCHAR' THEN ${textNanos} ELSE 0 END END`;

@@ -1,4 +1,4 @@
-// Makes a statement of a subquery., by cutting out its text.
+// Makes a statement of a subquery, by cutting out its text.
 import { quoteIdentifier, type SyntaxTree } from '@signaldb/duckdb';
 import { nodesOf, offsetOf, tokensOf } from '@signaldb/duckdb/syntax';
 import type { Layer } from './select-layers.ts';
