@@ -113,7 +113,7 @@ it('runs a file of statements, and writes the last result unchanged', async () =
   writeFileSync(join(dir, 'my report.sql'), script);
   expect(await output('sql', '--file', 'my report.sql', '--from', iso(11), '-o', 'phones.csv')).toBe('');
   expect(readFileSync(join(dir, 'phones.csv'), 'utf8')).toBe('n,spans\r\n"+49; 30",2\r\n');
-  expect(await output('sql', 'EXPLAIN SELECT 1')).toMatch(/^┌─+┐\n│/);
+  expect(await output('sql', 'EXPLAIN SELECT 1')).toMatch(/^╭─ Projection ─+╮\n│/);
 });
 
 it('reports an error that comes late, and keeps the earlier file', async () => {
