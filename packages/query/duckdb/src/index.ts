@@ -5,6 +5,6 @@ export type { StatementDescription } from './describe.ts';
 export { DuckDbError, positionAt, type SqlPosition } from './error.ts';
 export type { Parameter, Parameters } from './parameters.ts';
 export type { QueryResult } from './query-result.ts';
-export { quoteIdentifier, quoteLiteral } from './quote.ts';
+export { quoteIdentifier, quoteLiteral, readParquet } from './quote.ts';
 export type { DatabaseSettings } from './settings.ts';
 export type { StatementType } from './statement-type.ts';

@@ -1,5 +1,5 @@
 // Reads the current rows of a table: without deleted rows, and with only the newest row of each key.
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier, quoteLiteral, readParquet } from '@signaldb/duckdb';
 import { versionColumns, versionFields } from '@signaldb/tables';
 import { duckTypeOfIceberg } from '../columns/iceberg-type.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -191,14 +191,14 @@ export function deletedRowsSql(file: TableFile, deletes: TableRows['deletes'], l
  * positions.
  */
 function positionsOf(files: Iterable<DeletedRows>, deletes: TableRows['deletes']): string {
-  const pathOf = (file: DeletedRows): string => quoteLiteral(deletes.get(file)!.path);
+  const pathOf = (file: DeletedRows): string => deletes.get(file)!.path;
   const [lists, vectors] = [[...files].filter(({ vector }) => !vector), [...files].filter(({ vector }) => vector)];
   const scans: string[] = [];
-  if (lists.length > 0) scans.push(`SELECT file_path, pos FROM read_parquet([${lists.map(pathOf).join(', ')}])`);
+  if (lists.length > 0) scans.push(`SELECT file_path, pos FROM ${readParquet(lists.map(pathOf))}`);
   if (vectors.length > 0) {
-    const owners = vectors.map((file) => `(${pathOf(file)}, ${quoteLiteral(file.vector!.of)})`);
+    const owners = vectors.map((file) => `(${quoteLiteral(pathOf(file))}, ${quoteLiteral(file.vector!.of)})`);
     scans.push(`SELECT owner.uri AS file_path, pos
-      FROM read_parquet([${vectors.map(pathOf).join(', ')}], filename = 'signaldb file') vector
+      FROM ${readParquet(vectors.map(pathOf), "filename = 'signaldb file'")} vector
       JOIN (VALUES ${owners.join(', ')}) owner(path, uri) ON owner.path = vector.${placeColumns.file}`);
   }
   return `(${scans.join(' UNION ALL ')})`;

@@ -1,4 +1,4 @@
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier, quoteLiteral, readParquet } from '@signaldb/duckdb';
 import { initialValue, projectNested } from '@signaldb/iceberg';
 import { isVersionColumn } from '@signaldb/tables';
 import { sqlWords } from '../columns/iceberg-type.ts';
@@ -99,8 +99,9 @@ function nameOnly(column: FileColumn | undefined): FileColumn | undefined {
 }
 
 /** SQL for a scan of a group's files, for use after FROM. */
-function scanOf({ files }: FileGroup, options = ''): string {
-  return `read_parquet([${files.map(({ path }) => quoteLiteral(path)).join(', ')}]${options})`;
+function scanOf({ files }: FileGroup, options: readonly string[]): string {
+  const paths = files.map(({ path }) => path);
+  return readParquet(paths, ...options);
 }
 
 /**
@@ -154,7 +155,7 @@ export function readSql(
   let first = 0;
   return groups
     .map((group) => {
-      const { places, options } = withPlaces ? placesIn(group, first) : { places: '', options: '' };
+      const { places, options } = withPlaces ? placesIn(group, first) : { places: '', options: [] };
       first += group.files.length;
       const conditions = [...(where === undefined ? [] : [where]), ...wantedRows(group).map((sql) => `(${sql})`)];
       const condition = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
@@ -176,15 +177,15 @@ const hidesOwnColumns = ({ info }: LocalFile): boolean =>
   [...info.columns.keys()].some((name) => ownColumns.includes(name.toLowerCase()));
 
 /** SQL for the place columns of a group, and options for its scan. `first` is the number of the group's first file. */
-function placesIn({ files }: FileGroup, first: number): { readonly places: string; readonly options: string } {
+function placesIn({ files }: FileGroup, first: number): { readonly places: string; readonly options: string[] } {
   const isHidden = files.some(hidesOwnColumns);
   const row = `file_row_number AS ${placeColumns.row}`;
-  if (!isHidden) return { places: `, (${first} + file_index)::INTEGER AS ${placeColumns.file}, ${row}`, options: '' };
+  if (!isHidden) return { places: `, (${first} + file_index)::INTEGER AS ${placeColumns.file}, ${row}`, options: [] };
   // This takes longer. DuckDB refuses the option for files that have a column called file_row_number.
   const paths = files.map(({ path }) => quoteLiteral(path)).join(', ');
   const number = `${first - 1} + list_position([${paths}], ${placeColumns.file})`;
   return {
     places: `, (${number})::INTEGER AS ${placeColumns.file}, ${row}`,
-    options: `, filename = 'signaldb file', file_row_number = true`,
+    options: ["filename = 'signaldb file'", 'file_row_number = true'],
   };
 }

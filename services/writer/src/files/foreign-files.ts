@@ -1,7 +1,7 @@
 // Reads data files of other engines. Their columns may be in another order, have other physical types, or have no field
 // ids.
 
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier, quoteLiteral, readParquet } from '@signaldb/duckdb';
 import {
   currentSchema,
   droppedColumns,
@@ -139,9 +139,9 @@ export function rowsOfFiles(
     // Even if all columns of these files were dropped, their rows still exist.
     if (columns.length === 0) columns.push(`NULL::${sqlType(fields[0]!.type)} AS ${quoteIdentifier(fields[0]!.name)}`);
     if (withNumbers) columns.push(`file_row_number AS ${rowNumber}`);
-    const paths = group.map(({ path }) => quoteLiteral(path)).join(', ');
+    const paths = group.map(({ path }) => path);
     const options = `union_by_name = true${withNumbers ? ', file_row_number = true' : ''}`;
-    return `SELECT ${columns.join(', ')} FROM read_parquet([${paths}], ${options})`;
+    return `SELECT ${columns.join(', ')} FROM ${readParquet(paths, options)}`;
   };
   return [...groups.values()].map(rowsOf).join(' UNION ALL BY NAME ');
 }

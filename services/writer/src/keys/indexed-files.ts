@@ -1,6 +1,6 @@
 // Keeps the keys of a table's files, and which of their rows were deleted, in tables of a DuckDB database.
 
-import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { type Connection, quoteIdentifier, quoteLiteral, readParquet } from '@signaldb/duckdb';
 import {
   currentSchema,
   deletedPathId,
@@ -62,7 +62,7 @@ interface FollowedTable {
 /** SQL for columns of a local file, as c0, c1 … */
 function valuesSql(file: FileToRead, columns: readonly StoredColumn[], more = ''): string {
   const values = expressionsOf(file, columns).map((sql, i) => `${sql} AS c${i}`);
-  return `SELECT ${values.join(', ')}${more} FROM read_parquet(${quoteLiteral(file.path)}, file_row_number = true)`;
+  return `SELECT ${values.join(', ')}${more} FROM ${readParquet(file.path, 'file_row_number = true')}`;
 }
 
 const uriOf = ({ 'file-path': uri }: NewDataFile): string => uri;
@@ -216,7 +216,7 @@ export class IndexedFiles {
       await this.#change(() =>
         this.#connection.run(`
           INSERT INTO ${this.schema}.rows SELECT ${[number, 'file_row_number', ...expressions, ...versions].join(', ')}
-            FROM read_parquet(${quoteLiteral(copy.path)}, file_row_number = true);
+            FROM ${readParquet(copy.path, 'file_row_number = true')};
           INSERT INTO ${this.schema}.files VALUES (${number}, ${quoteLiteral(uriOf(file))})`),
       );
     });
@@ -233,7 +233,7 @@ export class IndexedFiles {
       await this.#useCopy({ file }, positionColumns, ({ path }) =>
         this.#change(() =>
           this.#connection.run(`INSERT INTO ${this.schema}.dead SELECT ${number}, f.file, d.pos
-            FROM read_parquet(${quoteLiteral(path)}) d JOIN ${this.schema}.files f ON f.uri = d.file_path WHERE d.pos IS NOT NULL`),
+            FROM ${readParquet(path)} d JOIN ${this.schema}.files f ON f.uri = d.file_path WHERE d.pos IS NOT NULL`),
         ),
       );
     else if (columns.length === 0 || columns.length < ids.length) this.#unreadable.add(uriOf(file));

@@ -1,5 +1,5 @@
 // DELETE and TRUNCATE for a table without a primary key: a row is deleted if it equals one that the router sends.
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier, readParquet } from '@signaldb/duckdb';
 import { fitRows } from '@signaldb/fit-rows';
 import { currentSchema, sqlTypesOf, type TableMetadata, userColumns } from '@signaldb/iceberg';
 import type { TransactionMessage } from '@signaldb/protocol';
@@ -60,7 +60,7 @@ export class Deletion {
       await writeEncoded(path, encoded);
       const values = expressionsOf(await openDataFile(path, this.#metadata), withoutReplaced(schema.fields));
       const list = values.map((sql, i) => `${sql} AS ${nameOf(i)}`).join(', ');
-      this.#queries.push(`SELECT DISTINCT ${list} FROM read_parquet(${quoteLiteral(path)})`);
+      this.#queries.push(`SELECT DISTINCT ${list} FROM ${readParquet(path)}`);
     }
     this.#rows += batch.numRows;
   }

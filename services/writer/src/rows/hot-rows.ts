@@ -1,4 +1,4 @@
-import { openDatabase, quoteLiteral } from '@signaldb/duckdb';
+import { openDatabase, readParquet } from '@signaldb/duckdb';
 import { recordBatchOf } from '@signaldb/flight';
 import { type IcebergSchema, icebergToArrowSchema } from '@signaldb/iceberg';
 import { type Data, Field, type FixedSizeBinary, makeData, type RecordBatch, Schema, Type } from 'apache-arrow';
@@ -10,9 +10,9 @@ import type { Chunk } from './chunk.ts';
  */
 export async function readHotRows({ files, schemas }: Pick<Chunk, 'files' | 'schemas'>): Promise<RecordBatch[]> {
   if (files.length === 0) return [];
-  const paths = files.map(({ path }) => quoteLiteral(path)).join(', ');
+  const paths = files.map(({ path }) => path);
   const came = new Map(schemas.flatMap(({ fields }) => fields.map((field) => [field.name, field])));
-  return queryRows([`from read_parquet([${paths}], union_by_name = true)`], came);
+  return queryRows([`from ${readParquet(paths, 'union_by_name = true')}`], came);
 }
 
 /** Runs queries in a database of their own, and returns their rows. See `withFixedWidths` for `fields`. */

@@ -1,4 +1,4 @@
-import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { openDatabase, quoteIdentifier, readParquet } from '@signaldb/duckdb';
 import { fileFields, readFileFooter } from '@signaldb/parquet';
 
 /** Reads files as another engine does. */
@@ -34,7 +34,7 @@ export async function rowsSql(files: readonly string[]): Promise<string> {
     const columns = fileFields((await readFileFooter(path)).schema).map(
       ({ name }) => `${quoteIdentifier(name)} AS ${quoteIdentifier(name.replaceAll('_x2E', '.'))}`,
     );
-    return `SELECT ${columns.join(', ')} FROM read_parquet(${quoteLiteral(path)})`;
+    return `SELECT ${columns.join(', ')} FROM ${readParquet(path)}`;
   });
   return `(${(await Promise.all(scans)).join(' UNION ALL BY NAME ')})`;
 }

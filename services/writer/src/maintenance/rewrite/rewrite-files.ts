@@ -1,6 +1,6 @@
 // Rewrites files without the rows that delete files name, and without those to erase.
 
-import { quoteLiteral } from '@signaldb/duckdb';
+import { quoteLiteral, readParquet } from '@signaldb/duckdb';
 import { currentSchema, type PlannedFile, type ReplaceFilesOptions, type TableMetadata } from '@signaldb/iceberg';
 import { ParquetError, readFileFooter } from '@signaldb/parquet';
 import { noNewRowsSummary } from '@signaldb/protocol';
@@ -103,9 +103,7 @@ async function remainingRowsSql(
   for (const deletion of deletes) {
     const copy = await scratch.copyOf(deletion);
     if (deletion.content === 'position-deletes') {
-      deleted.push(
-        `SELECT pos FROM read_parquet(${quoteLiteral(copy)}) WHERE file_path = ${quoteLiteral(file['file-path'])}`,
-      );
+      deleted.push(`SELECT pos FROM ${readParquet(copy)} WHERE file_path = ${quoteLiteral(file['file-path'])}`);
       continue;
     }
     const ids = deletion['equality-ids'] ?? [];
@@ -116,9 +114,9 @@ async function remainingRowsSql(
     const areEqual = fields.map((_, i) => `gone.v${i} IS NOT DISTINCT FROM live.v${i}`).join(' AND ');
     deleted.push(`
       SELECT live.pos FROM (
-        SELECT file_row_number AS pos, ${list(expressionsOf(local, fields))} FROM read_parquet(${quoteLiteral(local.path)}, file_row_number = true)
+        SELECT file_row_number AS pos, ${list(expressionsOf(local, fields))} FROM ${readParquet(local.path, 'file_row_number = true')}
       ) live SEMI JOIN (
-        SELECT ${list(expressionsOf({ path: copy, footer: await readFileFooter(copy) }, fields))} FROM read_parquet(${quoteLiteral(copy)})
+        SELECT ${list(expressionsOf({ path: copy, footer: await readFileFooter(copy) }, fields))} FROM ${readParquet(copy)}
       ) gone ON ${areEqual}`);
   }
   return `

@@ -1,6 +1,6 @@
 // Rewrites files of primary-key tables without rows that were replaced, deleted or erased.
 
-import { type Connection, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { type Connection, quoteIdentifier, readParquet } from '@signaldb/duckdb';
 import { committedLogs, currentSchema, type DataFile, identifierFields, type TableMetadata } from '@signaldb/iceberg';
 import { noNewRowsSummary } from '@signaldb/protocol';
 import { versionColumns, versionFields } from '@signaldb/tables';
@@ -116,5 +116,5 @@ function storedRowsSql(file: FileToRead, columns: readonly StoredColumn[]): stri
   const fields = [...columns, ...versionFields];
   const expressions = expressionsOf(file, fields);
   const list = fields.map(({ name }, i) => `${expressions[i]} AS ${quoteIdentifier(name)}`).join(', ');
-  return `SELECT ${list}, file_row_number AS ${rowNumber} FROM read_parquet(${quoteLiteral(file.path)}, file_row_number = true)`;
+  return `SELECT ${list}, file_row_number AS ${rowNumber} FROM ${readParquet(file.path, 'file_row_number = true')}`;
 }
