@@ -1,4 +1,4 @@
-// Writes the fields that all of OTLP's signals share. The generated encoders are slower than the databases.
+// Writes the fields that all of OTLP's signals share. The generated encoders are too slow to load a database.
 import type { WireWriter } from '@signaldb/otlp';
 
 const scratch = Buffer.alloc(4096);

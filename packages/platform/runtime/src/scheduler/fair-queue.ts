@@ -19,7 +19,7 @@ export class FairQueue<T extends Queued> {
     return this.#lines.get(flow.at(-1)) ?? [];
   }
 
-  /** The sum of the weights of a flow's class and of all classes that wait. */
+  /** The total weight of the classes that compete: that of this flow, and each that has something waiting. */
   weightWith(flow: Flow): number {
     const classes = new Set([flow[0]!]);
     for (const line of this.#lines.values()) classes.add(line[0]!.flow[0]!);

@@ -6,7 +6,7 @@ import type { NativeFunction } from './library.ts';
 export interface Calls {
   /** Calls a function and resolves with its result. The caller must keep buffers in the arguments alive until then. */
   call<T>(native: NativeFunction, ...args: readonly unknown[]): Promise<T>;
-  /** Waits between two calls. Only direct calls can wait for less than a millisecond. */
+  /** Waits between two calls. A pause under a millisecond is possible only where calls block their own thread. */
   pause(ms: number): Promise<void>;
 }
 

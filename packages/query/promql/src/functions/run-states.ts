@@ -113,7 +113,7 @@ export const ofLastTwo = (
   },
 });
 
-/** A function of a window's number of samples and its last one. */
+/** Computes a window's result from the number of its samples and the value of its last sample. */
 export type CountFormula = <T>(count: number, last: T) => number | T;
 
 /** The number of samples and the last one. A stale marker empties the window. */

@@ -47,7 +47,7 @@ export function boundedMatches<T>(
   let readMs = nowMs;
   let spentMs = 0;
   let characters = 0;
-  /** The matches since the last timed one, and how many of them may go untimed. */
+  /** How many matches have run without the clock since it was last read, and how many may. */
   let [skipped, skippedMax] = [0, 0];
   const timed = (value: string): T => {
     const began = readMs();

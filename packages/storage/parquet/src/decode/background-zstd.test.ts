@@ -13,6 +13,12 @@ async function decompressed(input: Buffer): Promise<Buffer | undefined> {
   return output && Buffer.from(output);
 }
 
+it('works in the background only if there is a second core', async () => {
+  using _ = jest.spyOn(performance, 'now').mockReturnValue(1e9);
+  using job = BackgroundZstd.start(frame, size);
+  expect((await job?.result())?.length).toBe(availableParallelism() > 1 ? size : undefined);
+});
+
 (availableParallelism() > 1 ? describe : describe.skip)('with several cores', () => {
   let nowMs = 0;
   beforeEach(() => {
