@@ -20,6 +20,8 @@ export interface RedundantOptions
   extends Pick<StartClusterOptions, 'dir' | 'flags' | 'onLine' | 'programs' | 'runners' | 'store'> {
   /** The number of live series. */
   readonly series: number;
+  /** The time between two writes of a protocol, and between two queries of a kind. */
+  readonly pausesMs?: { readonly write: number; readonly query: number };
 }
 
 export interface RedundantCluster {
@@ -42,7 +44,8 @@ export interface RedundantCluster {
 
 const settleMsMax = 120_000;
 
-export async function startRedundant({ series, onLine, ...options }: RedundantOptions): Promise<RedundantCluster> {
+export async function startRedundant(given: RedundantOptions): Promise<RedundantCluster> {
+  const { series, pausesMs = { write: 250, query: 600 }, onLine, ...options } = given;
   let leader: ProcessName = 'flowctl';
   const logs = new Map<string, { readonly epoch: number; readonly writer: ProcessName }>();
   const cluster = await startCluster({
@@ -72,8 +75,9 @@ export async function startRedundant({ series, onLine, ...options }: RedundantOp
   const httpPort = await balance('router', 'routerHttp');
   const database = openDatabase({ httpPort, flightPort: await balance('router', 'routerFlight') });
   const httpPorts = [httpPort, await balance('acceptor', 'otlpHttp')];
-  const writes = startWrites({ grpcPort: await balance('acceptor', 'otlpGrpc'), httpPorts, ledger, series });
-  const queries = startQueryLoad({ url: `http://127.0.0.1:${httpPort}`, database, ledger, pauseMs: 600 });
+  const grpcPort = await balance('acceptor', 'otlpGrpc');
+  const writes = startWrites({ grpcPort, httpPorts, ledger, series, pauseMs: pausesMs.write });
+  const queries = startQueryLoad({ url: `http://127.0.0.1:${httpPort}`, database, ledger, pauseMs: pausesMs.query });
 
   const logCount = (name: ProcessName) => [...logs.values()].filter(({ writer }) => writer === name).length;
   let turn = 0;

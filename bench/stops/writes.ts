@@ -14,17 +14,18 @@ export interface WriteOptions {
   /** Ports for writes over HTTP, which take turns. */
   readonly httpPorts: readonly number[];
   readonly ledger: Ledger;
-  /** The number of live series. Each gets a sample about every five seconds. */
+  /** The number of live series. Each gets a sample with every twentieth request. */
   readonly series: number;
+  /** The time between two requests of a protocol. */
+  readonly pauseMs: number;
 }
 
-const pauseMs = 250;
 const requestsPerScrape = 20;
 const timeoutMs = 30_000;
 const exportPath = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 
 /** Starts a sender for each protocol. */
-export function startWrites({ grpcPort, httpPorts, ledger, series }: WriteOptions): QueryLoad {
+export function startWrites({ grpcPort, httpPorts, ledger, series, pauseMs }: WriteOptions): QueryLoad {
   const grpc = new Client(`127.0.0.1:${grpcPort}`, credentials.createInsecure());
   const startTimeNs = BigInt(Date.now()) * 1_000_000n;
   const traces = makeTraceRequests({

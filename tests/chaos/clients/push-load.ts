@@ -25,16 +25,17 @@ export interface PushLoadOptions extends RetryOptions {
   readonly ledger: Ledger;
   /** The senders whose requests of this load are divided by series. */
   readonly dividedSenders?: readonly string[];
+  /** The time between two requests. Default: 250 ms. */
+  readonly intervalMs?: number;
   readonly encode: (items: readonly Item[], timeMs: number, requestNumber: number) => Push;
 }
 
-const intervalMs = 250;
 const pods = 20;
 const senders = 7;
 
 /** Each request has one item of each pod. Every request replaces the oldest pod by a new one. */
 export function startPushLoad(options: PushLoadOptions): Load {
-  const { port, ledger, encode } = options;
+  const { port, ledger, encode, intervalMs = 250 } = options;
   let timeMs = 0;
   return startSteadyLoad(intervalMs, async () => {
     const number = ledger.requests.length;

@@ -36,6 +36,12 @@ const waves: readonly (readonly ProcessName[])[] = [
 
 /** The pause after each wave, so that commits, compaction and rules run with mixed versions. */
 const mixedMs = 12_000;
+/**
+ * The 13 processes start three times, and never get warm. Writes don't wait for each other, so on two full cores they
+ * would pile up until nothing responds. This load leaves room for the starts.
+ */
+const pausesMs = { write: 750, query: 1500 };
+const pushIntervalMs = 1000;
 const settleMsMax = 120_000;
 
 interface Version {
@@ -63,7 +69,7 @@ export async function run(context: SuiteContext): Promise<void> {
   let system: RedundantCluster | undefined;
   try {
     system = await startRedundant({
-      ...{ dir, programs, series: 1000, runners: 2, store: 's3' },
+      ...{ dir, programs, series: 1000, pausesMs, runners: 2, store: 's3' },
       flags: {
         acceptor: ['--acceptor-rebalance-delay-ms=500'],
         writer: ['--writer-commit-interval-ms=5000', '--writer-maintenance-interval-ms=10000'],
@@ -101,7 +107,10 @@ async function replaceUnderLoad(
     { encode: remoteWrite, language: promql(url, 'chaos_sample'), ledger: createLedger() },
     { encode: otlpSums, language: promql(url, 'chaos_point'), ledger: createLedger() },
   ];
-  const loads = [pages, ...pushed.map((each) => startPushLoad({ ...retries, ...each, port }))];
+  const loads = [
+    pages,
+    ...pushed.map((each) => startPushLoad({ ...retries, ...each, port, intervalMs: pushIntervalMs })),
+  ];
   const pagesOf = (alert: string) => receiver.alertsAt('/', alert);
   const paging = ['PodSample', 'PodLine'];
   try {
