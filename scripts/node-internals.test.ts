@@ -55,6 +55,23 @@ it.each(['collectGarbage', 'collectInSteps'])(
   },
 );
 
+it('survives a collection that discards optimized code during a call of crc32', () => {
+  // The code refers to the shape of an object that dies. Flattening the long text then starts a collection.
+  const program = `
+    const { crc32 } = require('node:zlib');
+    const sum = (object, text) => object.x + crc32(text);
+    const kept = { x: 1 };
+    %PrepareFunctionForOptimization(sum);
+    for (let i = 0; i < 20; i++) sum(kept, 'a') + sum({ ['dy' + 'ing']: 1, x: 2 }, 'a');
+    %OptimizeFunctionOnNextCall(sum);
+    sum(kept, 'a');
+    const long = '€'.repeat(4e6);
+    for (let i = 0; i < 4; i++) sum(kept, long + i);
+    process.stdout.write('survived');`;
+  const args = [...serverFlags, '--allow-natives-syntax', '--gc-global', '--retain-maps-for-n-gc=0', '--eval', program];
+  expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('survived');
+});
+
 it('creates no context during an incremental collection, which would never end', () => {
   const program = `
     import v8 from 'node:v8';

@@ -141,7 +141,9 @@ function runTask() {
 
   // npm changes to the package's folder and says where it was called.
   const callerDir = process.env.npm_lifecycle_event ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
-  const child = spawn(node, [...task, ...args], {
+  // A long run can abort without this flag; see server-flags.ts. Any flag of V8 delays a command's start by 30 ms.
+  const flags = name === 'signaldb' && args[0] !== 'server' ? [] : ['--no-turbo-fast-api-calls'];
+  const child = spawn(node, [...flags, ...task, ...args], {
     cwd: root,
     stdio: 'inherit',
     env: {

@@ -13,6 +13,9 @@ import { join } from 'node:path';
  * worth collecting with several threads. Bytecode is kept, because V8 would otherwise discard the query engines whenever
  * nobody has queried for half a minute. When a process becomes quiet, one collection shrinks its heap as well as several.
  * Two threads mark and compile in the background. Node's four would take a small machine's cores from the main thread.
+ *
+ * Fast API calls are off, because Node.js 26 aborts if a collection discards optimized code during such a call, as of
+ * `crc32` or `Buffer.byteLength` (https://github.com/nodejs/node/issues/66870).
  */
 export const serverFlags: readonly string[] = JSON.parse(
   readFileSync(join(import.meta.dirname, 'server-flags.json'), 'utf8'),
