@@ -52,7 +52,7 @@ VOLUME /data
 # Relative paths of settings begin here: ./data is /data.
 WORKDIR /
 # The flags are explained in scripts/server-flags.ts.
-ENTRYPOINT ["node", "--initial-old-space-size=144", "--external-memory-accounted-in-global-limit", "--heap-growing-percent=30", "--max-semi-space-size=8", "--no-parallel-scavenge", "--no-flush-bytecode", "--memory-reducer-gc-count=1", "--v8-pool-size=2", "--no-turbo-fast-api-calls", "/app/main.js"]
+ENTRYPOINT ["node", "--initial-old-space-size=144", "--external-memory-accounted-in-global-limit", "--heap-growing-percent=30", "--max-semi-space-size=8", "--no-parallel-scavenge", "--no-flush-bytecode", "--always-sparkplug", "--memory-reducer-gc-count=1", "--v8-pool-size=2", "--no-turbo-fast-api-calls", "/app/main.js"]
 LABEL org.opencontainers.image.licenses="Apache-2.0"
 
 FROM runtime AS acceptor

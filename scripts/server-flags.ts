@@ -14,6 +14,9 @@ import { join } from 'node:path';
  * nobody has queried for half a minute. When a process becomes quiet, one collection shrinks its heap as well as several.
  * Two threads mark and compile in the background. Node's four would take a small machine's cores from the main thread.
  *
+ * A function is compiled to machine code at its first call, because most code of a request runs too rarely for V8 to do
+ * that by itself. An occasional short query then takes a sixth less CPU time, for 5 MB of memory.
+ *
  * Fast API calls are off, because Node.js 26 aborts if a collection discards optimized code during such a call, as of
  * `crc32` or `Buffer.byteLength` (https://github.com/nodejs/node/issues/66870).
  */
