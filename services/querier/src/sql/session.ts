@@ -1,5 +1,6 @@
 import { nodesOf } from '@signaldb/duckdb/syntax';
 import type { SessionStep } from '@signaldb/sql-sandbox';
+import { signalTableOf } from '@signaldb/tables';
 import { withAbsentAttributes } from './absent-attributes.ts';
 import { createFunctions } from './builtins/builtins.ts';
 import { createClock } from './builtins/clock.ts';
@@ -27,12 +28,15 @@ export function sessionSql(
       return table === undefined ? [] : [createBuiltinView(view, shownOf(table), table.read?.isUsed)];
     }),
     ...createClock(statement.ruleTimeMs ?? statement.nowMs),
-    ...createFunctions(statement.functions),
+    ...createFunctions(statement.functions, views.some(hasNanoseconds)),
     ...createPlaceFunctions(texts, information.tenant),
     ...statement.schemaViews.map((view) => createSchemaView(view, information.tenant, information.tables)),
     ...statement.storedViews.map(createCheckedView),
   ];
 }
+
+const hasNanoseconds = (view: TableView): boolean =>
+  signalTableOf(view.name) === undefined && shownOf(view).some(({ type }) => type.includes('TIMESTAMP_NS'));
 
 /** Adds the windowed tables to the SQL of a session, for a statement that runs. */
 export const withWindows = (sql: readonly string[], tables: readonly TableView[]): SessionStep[] => [

@@ -15,6 +15,7 @@ import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
 import type { StatementTables } from './statement-tables.ts';
 import { agoEdits, type FirstValid } from './times/ago-calls.ts';
+import { dateCastEdits } from './times/date-casts.ts';
 import { offsetEdits } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
 import { parseWrite, type WriteStatement } from './write/write-statement.ts';
@@ -24,7 +25,7 @@ export interface StatementReaderOptions {
   readonly tables: TableList;
   readonly policy?: Policy | undefined;
   readonly views: StoredViews;
-  readonly sessions: Pick<StatementTables, 'describedSql'>;
+  readonly sessions: Pick<StatementTables, 'described' | 'describedSql'>;
 }
 
 export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs' | 'rowsUntilMs'> {
@@ -69,7 +70,7 @@ export class StatementReader {
     { view, announcement, inputs = [], ruleTimeMs, rowsUntilMs }: QueryPlace = {},
   ): Promise<CheckedStatement> {
     this.#checkText(sql);
-    const { tables, views, config } = this.#options;
+    const { tables, views, config, sessions } = this.#options;
     const isOwn = (name: string) => !inputs.includes(foldedName(name));
     const checked = await checkStatement(withoutDefaultSchema(sql, tenant), {
       tenant,
@@ -85,7 +86,9 @@ export class StatementReader {
       editsOf: async (query) => {
         if (ruleTimeMs !== undefined) checkClockCalls(query);
         const firstValid: FirstValid = (texts) => this.#firstValid(sandbox, tenant, { ...query, ruleTimeMs }, texts);
-        return [...offsetEdits(query), ...(await agoEdits(query, firstValid))];
+        const own = { ...query, tables: query.tables.filter(isOwn) };
+        const casts = await dateCastEdits(own, async () => (await sessions.described(tenant, own)).views);
+        return [...offsetEdits(query), ...casts, ...(await agoEdits(query, firstValid))];
       },
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),

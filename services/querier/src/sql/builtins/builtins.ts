@@ -1,8 +1,10 @@
+import { nanosecondFunctions } from './nanosecond-functions.ts';
 import { type ScalarFunction, scalarFunctions } from './scalar-functions.ts';
 import { type TableFunction, tableFunctions } from './table-functions.ts';
 import { type BuiltinView, builtinViews } from './views.ts';
 
 const scalars = new Map(scalarFunctions.map((definition) => [definition.name, definition]));
+const forNanoseconds = new Map(nanosecondFunctions.map((definition) => [definition.name, definition]));
 const ofTables = new Map(tableFunctions.map((definition) => [definition.name, definition]));
 const views = new Map(builtinViews.map((definition) => [definition.name, definition]));
 
@@ -13,17 +15,18 @@ export const builtinViewOf = (name: string): BuiltinView | undefined => views.ge
 /**
  * SQL that creates SignalDB's own functions in a session, including those that they call. Names of other functions are
  * ignored.
+ * @param hasNanoseconds whether a table of the session has a TIMESTAMP_NS
  */
-export function createFunctions(names: Iterable<string>): string[] {
+export function createFunctions(names: Iterable<string>, hasNanoseconds = false): string[] {
   const made = new Map<string, string>();
   const make = (name: string): void => {
-    const scalar = scalarFunctionOf(name);
+    const scalar = (hasNanoseconds ? forNanoseconds.get(name) : undefined) ?? scalarFunctionOf(name);
     const ofTable = tableFunctionOf(name);
     const found = scalar ?? ofTable;
     if (found === undefined || made.has(found.name)) return;
     (found.calls ?? []).forEach(make);
     const definition = scalar?.overloads.join(', ') ?? ofTable?.definition;
-    made.set(found.name, `CREATE TEMP MACRO ${found.name}${definition}`);
+    made.set(found.name, `CREATE TEMP MACRO "${found.name}"${definition}`);
   };
   for (const name of names) make(name);
   return [...made.values()];

@@ -36,10 +36,13 @@ const ownMoments: readonly (readonly [type: string, timestamp: string])[] = [
   ['VARCHAR', `CAST(${zoned('moment')} AS TIMESTAMP)`],
 ];
 
+/** Applies an expression to the parameter `moment`. */
+type OfMoment = (expression: (moment: string) => string) => string;
+
 /** A macro hides all forms of DuckDB's function, so the overloads without types pass their arguments on to it. */
-const bucketOverloads = [
-  `(width, moment) AS ${bucket('moment')}`,
-  `(width, moment, origin) AS ${bucket('moment', 'origin')}`,
+const bucketOverloads = (ofMoment: OfMoment): string[] => [
+  `(width, moment) AS ${ofMoment(bucket)}`,
+  `(width, moment, origin) AS ${ofMoment((moment) => bucket(moment, 'origin'))}`,
   ...ownMoments.flatMap(([type, timestamp]) => [
     `(width, moment ${type}) AS ${bucket(timestamp)}`,
     `(width, moment ${type}, origin) AS ${bucket(timestamp, 'origin')}`,
@@ -51,9 +54,14 @@ const bucketOverloads = [
 const utcOrigin = `CAST(${zoned('origin')} AS TIMESTAMP)`;
 
 /** Grafana expands `$__dateBin` and `$__timeGroup` to this function of PostgreSQL and InfluxDB. */
-const binOverloads = [
-  `(width, moment, origin) AS ${bucket('moment', utcOrigin)}`,
+const binOverloads = (ofMoment: OfMoment): string[] => [
+  `(width, moment, origin) AS ${ofMoment((moment) => bucket(moment, utcOrigin))}`,
   ...ownMoments.map(([type, timestamp]) => `(width, moment ${type}, origin) AS ${bucket(timestamp, utcOrigin)}`),
+];
+
+export const bucketFunctions = (ofMoment: OfMoment): ScalarFunction[] => [
+  { name: 'time_bucket', overloads: bucketOverloads(ofMoment) },
+  { name: 'date_bin', overloads: binOverloads(ofMoment) },
 ];
 
 /** The name that calls of `ago` get if they mean DuckDB's function: see `times/ago-calls.ts`. */
@@ -68,8 +76,7 @@ export const scalarFunctions: readonly ScalarFunction[] = [
   { name: 'from_ns', overloads: [`(ns) AS ${fromNs('CAST(ns AS BIGINT)')}`] },
   { name: 'ago', overloads: [`(width) AS to_ns(${beforeNow})`], calls: ['to_ns'], isOfNow: true },
   { name: timestampAgo, overloads: [`(width) AS ${beforeNow}`], isOfNow: true },
-  { name: 'time_bucket', overloads: bucketOverloads },
-  { name: 'date_bin', overloads: binOverloads },
+  ...bucketFunctions((expression) => expression('moment')),
   { name: 'attribute_text', overloads: [`(json VARCHAR) AS ${plainText}`] },
   {
     name: 'attribute',
