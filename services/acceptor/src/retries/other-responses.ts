@@ -19,6 +19,8 @@ export interface OtherResponsesOptions {
   readonly clients: Pick<FlightClients, 'get'>;
   /** The cluster's time, or 0 until it is known. */
   readonly now: () => number;
+  /** When this process last woke up after it had stood still, by `performance.now`. */
+  readonly wokeMs: () => number;
 }
 
 interface Other {
@@ -112,7 +114,7 @@ export class OtherResponses {
   }
 
   async #watch(serviceId: string): Promise<void> {
-    const { membership, clients } = this.#options;
+    const { membership, clients, wokeMs } = this.#options;
     const { signal } = this.#stop;
     this.#watched.add(serviceId);
     let known = '';
@@ -129,8 +131,9 @@ export class OtherResponses {
         this.revision++;
       } catch {
         known = '';
-        // A late time-out means that this process has stood still, which says nothing about the other one. It asks once more.
-        isExcused = !isExcused && performance.now() - beganMs > timeoutMs + lateMs;
+        // If this process has stood still, a time-out says nothing about the other one. It asks once more.
+        const hasStoodStill = wokeMs() > beganMs || performance.now() - beganMs > timeoutMs + lateMs;
+        isExcused = !isExcused && hasStoodStill;
         if (isExcused) continue;
         this.#markSilent(serviceId);
         await pause(reconnectMs, signal).catch(() => {});

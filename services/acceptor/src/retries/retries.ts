@@ -27,7 +27,7 @@ import { requestIdentity } from '../wal/request-identity.ts';
 import { OtherResponses, type OtherResponsesOptions } from './other-responses.ts';
 import { idInPeriod, Responses } from './responses.ts';
 
-export interface RetriesOptions extends OtherResponsesOptions {
+export interface RetriesOptions extends Omit<OtherResponsesOptions, 'wokeMs'> {
   readonly membership: Pick<Membership, 'state' | 'serviceId' | 'onChange'>;
   readonly dataDir: string;
   readonly repeatMsMax: number;
@@ -96,7 +96,7 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   const path = join(options.dataDir, 'responses-1.json');
   const saved = await readSaved(path, logger);
   const own = new Responses({ saved: saved?.own, repeatMsMax, now });
-  const others = new OtherResponses(options, saved?.others ?? []);
+  const others = new OtherResponses({ ...options, wokeMs: lastWokeMs }, saved?.others ?? []);
   const watchers = new Cache<Watcher>({ entriesMax: 1000 });
   /** By name and period, how many equal requests were taken for retries of the period's writes. */
   const inferred = new Cache<number>({ entriesMax: 50_000 });
@@ -104,11 +104,13 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   let saving: Promise<void> | undefined;
   let [tickMs, wokeMs, warnedMs] = [performance.now(), -Infinity, -Infinity];
 
-  function isCatchingUp(): boolean {
+  function lastWokeMs(): number {
     const nowMs = performance.now();
     if (nowMs - tickMs > stillMs) wokeMs = nowMs;
-    return nowMs - wokeMs < catchUpMs;
+    return wokeMs;
   }
+
+  const isCatchingUp = (): boolean => performance.now() - lastWokeMs() < catchUpMs;
 
   async function save(): Promise<void> {
     const [report, revision] = [own.report, others.revision];
@@ -122,7 +124,7 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   }
 
   function tick(): void {
-    isCatchingUp();
+    lastWokeMs();
     tickMs = performance.now();
     own.expire();
     others.update();
