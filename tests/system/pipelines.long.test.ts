@@ -55,6 +55,25 @@ afterAll(async () => {
   rmSync(dir, { recursive: true, force: true });
 }, timeoutMs);
 
+// This comes first, so that no other pipeline runs queries.
+it(
+  'describes each source and query once for the check and the start together',
+  async () => {
+    const other = as('other');
+    await other.json('PUT', 'pipelines/span-metrics', presets.get('span-metrics')!.yaml);
+    await until(
+      () => other.status('span-metrics'),
+      ({ round }) => round > 0,
+    );
+    await other.call('DELETE', 'pipelines/span-metrics');
+    const metrics = await (await fetch(`http://127.0.0.1:${cluster.ports.ops.acceptor}/metrics`)).text();
+    const counts = metrics.matchAll(/^signaldb_querier_query_seconds_count\{.*kind="step".*\} (\d+)$/gm);
+    // The table's columns, two sources and six queries.
+    expect(counts.reduce((sum, [, count]) => sum + Number(count), 0)).toBe(9);
+  },
+  timeoutMs,
+);
+
 it(
   'runs the example: late rows, a pause, dead letters and their replay',
   async () => {

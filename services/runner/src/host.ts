@@ -4,7 +4,11 @@ import type { Catalog } from '@signaldb/iceberg';
 import type { StepHost } from '@signaldb/pipeline-steps';
 import type { LocalQuerier } from '@signaldb/protocol';
 import type { TlsMaterial } from '@signaldb/runtime';
+import type { RecordBatch, Schema } from 'apache-arrow';
 import type { RunnerConfig } from './config.ts';
+
+/** The results of the queries that open a pipeline's steps, by query. */
+export type Descriptions = Map<string, { readonly schema: Schema; readonly batches: RecordBatch[] }>;
 
 /** What the runner gives to all steps. */
 export interface RunnerHost
@@ -19,4 +23,6 @@ export interface RunnerHost
   readonly tls: TlsMaterial | undefined;
   /** A folder for temporary files. */
   readonly dataDir: string;
+  /** Shared by the check of a file that is applied and the start that follows. */
+  readonly descriptions?: Descriptions | undefined;
 }

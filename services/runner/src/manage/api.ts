@@ -145,8 +145,11 @@ async function checkAndApply(
     ...(before ? await windowProblems(options.host, before, spec) : []),
   ];
   if (refused.length === 0) refused.push(...(await doubleCounts(options, { tenant, spec, baseDir, signal }, before)));
-  const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal, before);
+  const host = { ...options.host, descriptions: new Map() };
+  const problems =
+    refused.length > 0 ? refused : await stepProblems({ ...options, host }, spec, request, signal, before);
   if (problems.length > 0 || verb === 'check') return { problems };
+  options.supervisor.checked.set(`${tenant}/${name}`, { yaml, descriptions: host.descriptions });
   await changePipeline(options.host, { tenant, name }, (before) => {
     if (before) rejectIfOwn(options, before);
     return withFile(before, { yaml, baseDir, isFromSettings: false });

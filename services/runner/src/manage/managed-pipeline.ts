@@ -12,8 +12,9 @@ import {
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
 import { backoffMs, pause } from '@signaldb/runtime/async';
+import type { Cache } from '@signaldb/runtime/cache';
 import { YamlFileError } from '@signaldb/runtime/typed-yaml';
-import type { RunnerHost } from '../host.ts';
+import type { Descriptions, RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { Queries } from '../tables/query.ts';
 import { backfillOf, nextSlice } from './backfill.ts';
@@ -28,6 +29,8 @@ export interface ManagedOptions {
   readonly metrics: Metrics;
   readonly own: readonly OwnPipeline[];
   readonly stepBytesMax: () => number;
+  /** The files that have just been applied, by `<tenant>/<name>`. Only the first start uses an entry. */
+  readonly checked: Cache<{ readonly yaml: string; readonly descriptions: Descriptions }>;
   readonly onFailure: (pipeline: string) => void;
 }
 
@@ -127,8 +130,11 @@ export class ManagedPipeline {
   }
 
   async #run(record: PipelineRecord, signal: AbortSignal): Promise<void> {
-    const { host, own, stepBytesMax } = this.#options;
+    const { own, stepBytesMax, checked } = this.#options;
     const { tenant, name, yaml, epoch, id: pipelineId, replayThrough } = record;
+    const check = checked.get(this.key);
+    checked.delete(this.key);
+    const host = { ...this.#options.host, descriptions: check?.yaml === yaml ? check.descriptions : new Map() };
     const backfill = backfillOf(record);
     const queries = new Queries(host, { tenant, signal });
     try {

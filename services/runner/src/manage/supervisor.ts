@@ -1,9 +1,10 @@
 import type { PipelineRecord } from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
 import { aborted, orAfter } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import { type ManagedOptions, ManagedPipeline } from './managed-pipeline.ts';
 
-export interface SupervisorOptions extends Omit<ManagedOptions, 'stepBytesMax'> {
+export interface SupervisorOptions extends Omit<ManagedOptions, 'stepBytesMax' | 'checked'> {
   /** Memory for the rows that wait in all steps, in bytes. */
   readonly bytesMax: number;
   /** Called before each look at the pipelines, once the runner is registered. */
@@ -19,6 +20,8 @@ export class Supervisor {
   readonly pipelines = new Map<string, ManagedPipeline>();
   /** Those that have run here until they ended, for their last figures. */
   readonly ended = new Map<string, ManagedPipeline>();
+  /** If another runner starts a pipeline, its entry expires. */
+  readonly checked: ManagedOptions['checked'] = new Cache({ entriesMax: 100, ageMsMax: 2000 });
   readonly #options: SupervisorOptions;
   readonly #closing = new AbortController();
   readonly #changed = new WakeUp();
@@ -75,7 +78,7 @@ export class Supervisor {
       const steps = [...this.pipelines.values()].reduce((sum, { monitors }) => sum + monitors.size, 0);
       return Math.max(stepBytesMin, this.#options.bytesMax / steps);
     };
-    const pipeline = new ManagedPipeline(record, { ...this.#options, stepBytesMax });
+    const pipeline = new ManagedPipeline(record, { ...this.#options, stepBytesMax, checked: this.checked });
     this.pipelines.set(pipeline.key, pipeline);
     void pipeline.ended.then(() => {
       this.pipelines.delete(pipeline.key);

@@ -15,17 +15,15 @@ function counter(name: string, from: string): string {
           FROM ${from} GROUP BY ALL`;
 }
 
+/** `arg_max` of a whole exemplar would build one for each span. */
 function histogram(name: string, seconds: string, bounds: readonly number[]): string {
-  const edges = ["'-inf'::DOUBLE", ...bounds, "'inf'::DOUBLE"];
-  const counts = edges
-    .slice(1)
-    .map((edge, i) => `count(*) FILTER (${seconds} > ${edges[i]} AND ${seconds} <= ${edge})`);
-  const traceId = `[{key: 'traceID', value: json_object('stringValue', trace_id)::VARCHAR}]`;
+  const slowest = (column: string) => `arg_max_null(${column}, ${seconds})`;
   return `SELECT '${name}' AS name, count(*) AS count, sum(${seconds}) AS sum,
             [${bounds.join(', ')}]::DOUBLE[] AS explicit_bounds,
-            [${counts.join(',\n             ')}] AS bucket_counts,
-            [arg_max({time: end_time, value: ${seconds}, value_int: NULL::BIGINT, trace_id: trace_id, span_id: span_id,
-              attributes: ${traceId}}, ${seconds})] AS exemplars,
+            map_values(histogram(${seconds}, [${bounds.join(', ')}, 'inf'::DOUBLE]))::BIGINT[] AS bucket_counts,
+            [{time: ${slowest('end_time')}, value: max(${seconds}), value_int: NULL::BIGINT,
+              trace_id: ${slowest('trace_id')}, span_id: ${slowest('span_id')},
+              attributes: [{key: 'traceID', value: json_object('stringValue', ${slowest('trace_id')})::VARCHAR}]}] AS exemplars,
             ${shared}
           FROM input WHERE ${seconds} IS NOT NULL GROUP BY ALL`;
 }

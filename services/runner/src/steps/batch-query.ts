@@ -10,6 +10,9 @@ interface QueryStep {
   readonly isRead?: (column: string) => boolean;
 }
 
+/** Each batch costs the planning of a query, which may also scan another table. */
+export const queriedBytesMax = 12 << 20;
+
 /** Runs a query with a batch as the table `input`. Rows on which it fails go to the dead letters. */
 export async function queryBatch(
   { queries, context, isRead = () => true }: QueryStep,

@@ -21,10 +21,10 @@ import {
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
-import { Queries } from '../tables/query.ts';
+import { OpeningQueries, Queries } from '../tables/query.ts';
 import { keyOf, TableOutput } from '../tables/table-output.ts';
 import { type Aggregate, aggregateAdvice, aggregatesOf, areMergeable, mayRead } from './aggregates.ts';
-import { queryBatch } from './batch-query.ts';
+import { queriedBytesMax, queryBatch } from './batch-query.ts';
 import { allowDuplicates, retention, userTable } from './output-config.ts';
 import { every, followsCalendar, timeZone, windowSql } from './windows.ts';
 
@@ -70,6 +70,7 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
   name: 'rollup',
   description: 'aggregates rows by event time into a primary-key table, and passes the changed rows on',
   config,
+  batchBytesMax: queriedBytesMax,
   delivery: () => 'exactly once',
   outputEventTypes: () => [arrowBatchType],
   async open(step, context, host) {
@@ -79,7 +80,7 @@ export const rollupProcessor: ProcessorType<Config, RunnerHost> = {
         `it sends totals again and again, which "${next.id}" would add up. Give both rollups the same input`,
       );
     const { aggregates } = step.config;
-    const mergeable = await areMergeable(new Queries(host, context), Object.values(aggregates));
+    const mergeable = await areMergeable(new OpeningQueries(host, context), Object.values(aggregates));
     const wrong = Object.keys(aggregates).find((_, i) => !mergeable[i]);
     if (wrong !== undefined) throw new PermanentError(`config.aggregates.${wrong}: ${aggregateAdvice}`);
     const metadata = await loadTable(host.catalog, context.tenant, step.config.table);
@@ -113,6 +114,7 @@ class Rollup implements Processor {
   readonly #config: Config;
   readonly #context: StepContext;
   readonly #queries: Queries;
+  readonly #opening: Queries;
   readonly #aggregates: readonly Aggregate[];
   /** An existing table decides this. Otherwise, the types of the first rows do. */
   #hasGroupKey: boolean | undefined;
@@ -128,6 +130,7 @@ class Rollup implements Processor {
     this.#config = config;
     this.#context = context;
     this.#queries = new Queries(host, context);
+    this.#opening = new OpeningQueries(host, context);
     this.#aggregates = Object.entries(config.aggregates).flatMap(([name, text]) => aggregatesOf(name, text)!);
     const isNameTaken = [...config.by, ...Object.keys(config.aggregates)].includes(groupColumn);
     this.#hasGroupKey = isNameTaken ? false : tableKey?.includes(groupColumn);
@@ -140,8 +143,8 @@ class Rollup implements Processor {
   }
 
   async describe(input: Schema): Promise<Schema> {
-    const own = await this.#queries.all({ sql: this.#groupSql(input), inputs: { input: noRows(input) } });
-    const { schema } = await this.#queries.all({
+    const own = await this.#opening.all({ sql: this.#groupSql(input), inputs: { input: noRows(input) } });
+    const { schema } = await this.#opening.all({
       sql: this.#mergeSql([groups]),
       inputs: { [groups]: noRows(own.schema) },
     });

@@ -3,8 +3,8 @@ import { noRows, PermanentError, type ProcessorType } from '@signaldb/pipeline';
 import { DataType, type RecordBatch } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
-import { Queries } from '../tables/query.ts';
-import { queryBatch } from './batch-query.ts';
+import { OpeningQueries, Queries } from '../tables/query.ts';
+import { queriedBytesMax, queryBatch } from './batch-query.ts';
 
 const config = z.strictObject({
   query: z.string().min(1),
@@ -16,8 +16,7 @@ export const sqlProcessor: ProcessorType<z.output<typeof config>, RunnerHost> = 
   name: 'sql',
   description: 'a query on each batch, which is the table "input"; it may look rows up in other tables',
   config,
-  // With bounds, the query scans another table for each batch.
-  batchBytesMax: ({ config }) => (config.bounds === undefined ? undefined : 12 << 20),
+  batchBytesMax: queriedBytesMax,
   async open({ config: { query, bounds } }, context, host) {
     const queries = new Queries(host, context);
     const sqlOf = (rows: RecordBatch) => (bounds === undefined ? query : withBounds(query, rows, bounds));
@@ -26,7 +25,7 @@ export const sqlProcessor: ProcessorType<z.output<typeof config>, RunnerHost> = 
         queryBatch({ queries, context }, batch, sqlOf, (rows) => emit({ eventType: batch.eventType, rows })),
       async describe(schema) {
         const input = noRows(schema);
-        return (await queries.all({ sql: sqlOf(input), inputs: { input } })).schema;
+        return (await new OpeningQueries(host, context).all({ sql: sqlOf(input), inputs: { input } })).schema;
       },
     };
   },

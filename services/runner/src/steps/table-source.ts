@@ -29,7 +29,7 @@ import {
   type TablePosition,
 } from '../tables/positions.ts';
 import { holdProperty, setProperty } from '../tables/properties.ts';
-import { isQueryFault, isTooLarge, Queries } from '../tables/query.ts';
+import { isQueryFault, isTooLarge, OpeningQueries, Queries } from '../tables/query.ts';
 import { inRangeSql } from '../tables/time-range.ts';
 import { isRowWise, withInput } from './sql-syntax.ts';
 
@@ -78,6 +78,7 @@ class TableSource implements Source {
   readonly #context: StepContext;
   readonly #host: RunnerHost;
   readonly #queries: Queries;
+  readonly #opening: Queries;
   readonly #id: string;
   readonly #hold: string;
   readonly #table: string;
@@ -99,6 +100,7 @@ class TableSource implements Source {
     this.#context = context;
     this.#host = host;
     this.#queries = new Queries(host, context);
+    this.#opening = new OpeningQueries(host, context);
     this.#hold = holdProperty(context.pipeline.name, id);
   }
 
@@ -110,7 +112,7 @@ class TableSource implements Source {
     // While uncommitted rows are unavailable, the committed ones can be read all the same.
     if (signalTableOf(table)) this.#shown = await this.#shownColumns(metadata).catch(() => this.#shown);
     const part = metadata && { table, tableUuid: metadata['table-uuid'], snapshots: [] };
-    const { schema } = await this.#queries.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, part });
+    const { schema } = await this.#opening.all({ sql: `FROM (${this.#sql()}\n) LIMIT 0`, part });
     this.#firstColumn = schema.fields[0]!.name;
     return schema;
   }
@@ -123,7 +125,7 @@ class TableSource implements Source {
       steps.includes(JSON.stringify(name).slice(1, -1).toLowerCase()),
     );
     const retired = named.length > 0 ? `SELECT ${named.map(quoteIdentifier).join(', ')} FROM ${table}` : undefined;
-    return new Map([...(await this.#queries.columns(table)), ...(retired ? await this.#queries.columns(retired) : [])]);
+    return new Map([...(await this.#opening.columns(table)), ...(retired ? await this.#opening.columns(retired) : [])]);
   }
 
   /** An attribute that only uncommitted rows have is null in the committed ones. */

@@ -4,9 +4,9 @@ import type { FlightMessage } from '@signaldb/flight';
 import { createHmacSeal } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { jsonRows, type StepContext } from '@signaldb/pipeline';
-import { queryOutcome, stepQuery, type TablePart, ticketKeyPurpose } from '@signaldb/protocol';
+import { queryOutcome, schemaText, stepQuery, type TablePart, ticketKeyPurpose } from '@signaldb/protocol';
 import type { RecordBatch, Schema } from 'apache-arrow';
-import type { RunnerHost } from '../host.ts';
+import type { Descriptions, RunnerHost } from '../host.ts';
 import { spooled, whole } from './spool.ts';
 
 export interface Query {
@@ -86,5 +86,21 @@ export class Queries {
       yield message;
     }
     if (!isComplete) throw new GrpcError(Status.UNAVAILABLE, 'the querier’s answer ended early');
+  }
+}
+
+/** Runs the queries that open a step. They read no rows, so a start can use the results of the check just before it. */
+export class OpeningQueries extends Queries {
+  readonly #known: Descriptions;
+
+  constructor(host: RunnerHost, context: Pick<StepContext, 'tenant' | 'signal'>) {
+    super(host, context);
+    this.#known = host.descriptions ?? new Map();
+  }
+
+  override async all(query: Query): ReturnType<Queries['all']> {
+    const inputs = Object.entries(query.inputs ?? {}).map(([name, { schema }]) => [name, schemaText(schema)]);
+    const key = JSON.stringify([query.sql, query.part, inputs]);
+    return this.#known.get(key) ?? this.#known.getOrInsert(key, await super.all(query));
   }
 }

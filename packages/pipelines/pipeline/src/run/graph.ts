@@ -244,7 +244,7 @@ export class Graph<Host> {
 
   #createNode(step: StepSpec, saved: SavedSchemas | undefined): Node {
     const { monitors, stepBytesMax, types } = this.#options;
-    const batchBytesMax = typeOf(step, types).batchBytesMax?.(step) ?? defaultBatchBytesMax;
+    const batchBytesMax = typeOf(step, types).batchBytesMax ?? defaultBatchBytesMax;
     const monitor = monitors.get(step.id) ?? new StepMonitor(() => new ArrowMeter());
     const inbox = new Inbox({
       batchSize: step.arrow.batchSize || Number.POSITIVE_INFINITY,

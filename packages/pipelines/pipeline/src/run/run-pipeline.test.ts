@@ -43,7 +43,7 @@ function run(steps: Steps, store: { saved?: SavedProgress; onSave?: () => void }
     {
       ...base,
       role: 'processor',
-      batchBytesMax: () => steps.batchBytesMax,
+      batchBytesMax: steps.batchBytesMax,
       open: async () => steps.processor?.() ?? passing,
     },
     { ...base, role: 'sink', delivery: () => 'exactly once', open: async ({ id }) => steps.sink(id) },

@@ -186,7 +186,7 @@ interface TypeOfRole<Role extends StepRole, Step, Config, Host> {
   /** The event types of its output, if the file names none. Default: unknown until batches flow. */
   outputEventTypes?(step: StepSpec<Config>): readonly string[];
   /** How large the batches that it gets may be, if the memory allows it. Default: about 3 MiB. */
-  batchBytesMax?(step: StepSpec<Config>): number | undefined;
+  readonly batchBytesMax?: number | undefined;
   /** Starts the step. Steps that get its output are open already. Import heavy modules here, not at the top of the file. */
   open(step: StepSpec<Config>, context: StepContext, host: Host): Promise<Step>;
 }
