@@ -11,6 +11,10 @@ export interface ReadTraceOptions {
   readonly traceId: string;
   /** The greatest size of the result in memory, in bytes. Of a larger trace, only the first spans are returned. */
   readonly bytesMax?: number | undefined;
+  /** Default: all spans. */
+  readonly spanIds?: readonly string[] | undefined;
+  /** Of a trace with more spans, only the columns that place them in the tree and in time are returned, and their status. */
+  readonly outlineAbove?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -31,6 +35,8 @@ interface Piece extends RowRange {
   readonly share: number;
 }
 
+const outlineColumns = ['span_id', 'parent_span_id', 'start_time', 'duration_ns', 'status_code'];
+
 /** The greatest number of rows in a piece. */
 const pieceRowsMax = 8192;
 
@@ -45,11 +51,14 @@ export async function readTrace({
   groups,
   traceId,
   bytesMax = Number.POSITIVE_INFINITY,
+  spanIds,
+  outlineAbove = Number.POSITIVE_INFINITY,
   signal,
 }: ReadTraceOptions): Promise<TraceRows> {
   const oldestFirst = [...groups].sort((a, b) => (a.times.min < b.times.min ? -1 : 1));
   const pieces = (await Promise.all(oldestFirst.map(piecesOf))).flat();
   const task = taskOf(signal);
+  const wantedIds = spanIds && new Set(spanIds);
   const parts: Part[] = [];
   let [isCut, bytesLeft] = [false, bytesMax];
   while (pieces.length > 0 && !isCut) {
@@ -62,8 +71,9 @@ export async function readTrace({
     }
     await task.pause();
   }
+  const isOutline = parts.reduce((sum, { rows }) => sum + rows.length, 0) > outlineAbove;
   const alike: Part[][] = [];
-  for (const part of parts) {
+  for (const part of isOutline ? parts.map(outlineOf) : parts) {
     const others = alike.find((some) => some.every((other) => haveSameTypes(part, other)));
     if (others === undefined) alike.push([part]);
     else others.push(part);
@@ -85,7 +95,8 @@ export async function readTrace({
   /** Reads the trace's rows from a piece, by start time. They are adjacent in files, so only few pages are needed. */
   async function readPiece({ rows, from, to, share }: Piece): Promise<Part | undefined> {
     const read = await rows.readRows([...rows.leaves.keys()], from, to, signal);
-    const found = rowsWith(read.get('trace_id'), traceId);
+    const ofTrace = rowsWith(read.get('trace_id'), traceId);
+    const found = wantedIds ? rowsWithAny(read.get('span_id'), wantedIds, ofTrace) : ofTrace;
     if (found.length === 0) return undefined;
     const order = orderByStart([{ columns: read, rows: found }]);
     const part = partOf(
@@ -129,6 +140,17 @@ function rowsWith(column: Column | undefined, text: string): Uint32Array {
   return rows.subarray(0, count);
 }
 
+/** Those of some rows in which a text column has one of these values. */
+function rowsWithAny(column: Column | undefined, texts: ReadonlySet<string>, rows: Uint32Array): Uint32Array {
+  if (column?.values.kind !== 'text') return new Uint32Array(0);
+  const { codes } = column;
+  const { bytes, starts, ends } = column.values;
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return rows.filter(
+    (row) => codes[row] !== 0 && texts.has(buffer.toString('utf8', starts[codes[row]!], ends[codes[row]!])),
+  );
+}
+
 /** Rows of a trace by start time. Columns without a value in these rows are left out. */
 interface Part {
   readonly rows: Uint32Array;
@@ -147,6 +169,11 @@ function partOf(all: Part['columns'], rows: Uint32Array): Part {
   }
   return { rows, columns, bytes };
 }
+
+const outlineOf = (part: Part): Part => ({
+  ...part,
+  columns: new Map([...part.columns].filter(([path]) => outlineColumns.includes(path))),
+});
 
 function copyOf({ rows, columns, bytes }: Part): Part {
   const copies = new Map(Array.from(columns, ([path, column]) => [path, gatherColumn([{ column, rows }])!]));

@@ -30,3 +30,19 @@ it.each([
   expect(rows.map((row) => Number.parseInt(String(row.span_id), 16))).toEqual(rows.map((_row, i) => i + 1));
   if (bytesMax === 100_000) expect([rows.length > 100, rows.length < 2000]).toEqual([true, true]);
 });
+
+it('has only the wanted spans, also beyond the place where the whole trace is cut', async () => {
+  const spanIds = ['7d0', '3', 'fffff'].map((id) => id.padStart(16, '0'));
+  const { rows, outcome } = await querier.get({ kind: 'trace', traceId: 'a', bytesMax: 100_000, spanIds });
+  const all = (await querier.get({ kind: 'trace', traceId: 'a' })).rows;
+  expect([rows, outcome.isCut]).toEqual([[all[2], all[1999]], undefined]);
+});
+
+it.each([
+  [1999, false],
+  [2000, true],
+])('with an outline above %i spans, has all columns of 2000: %s', async (outlineAbove, isWhole) => {
+  const { rows } = await querier.get({ kind: 'trace', traceId: 'a', outlineAbove });
+  const names = ['span_id', 'start_time', 'duration_ns', 'trace_id', 'name'];
+  expect([rows.length, names.map((name) => name in rows[0]!)]).toEqual([2000, [true, true, true, isWhole, isWhole]]);
+});

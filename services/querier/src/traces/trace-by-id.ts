@@ -33,7 +33,15 @@ export function traceById(
     run.outcome.stages.add(listStage(files, performance.now() - began));
     const groups = await run.outcome.stages.run('open', () => context.spans.openTrace(tables!, files, traceId));
     run.outcome.addGroups(groups);
-    const { batches, isCut } = await readTrace({ groups, traceId, bytesMax: ticket.bytesMax, signal: run.signal });
+    const { bytesMax, spanIds, outlineAbove } = ticket;
+    const { batches, isCut } = await readTrace({
+      groups,
+      traceId,
+      bytesMax,
+      spanIds,
+      outlineAbove,
+      signal: run.signal,
+    });
     run.outcome.isCut = isCut;
     return batches;
   }).catch((error) => Promise.reject(toGrpcError(error)));

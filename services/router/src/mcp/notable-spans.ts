@@ -1,7 +1,10 @@
 // Chooses the spans of a trace that a tool shows. Of the others, only the columns of ids, times and statuses are read.
 import { type OtlpTrace, selfMsOf } from '@signaldb/console/analysis';
 import { cellsOf, itemsOf } from '@signaldb/otlp-rows';
+import type { TicketOf } from '@signaldb/protocol';
+import type { Task } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
+import { resolveRepeatedIds } from '../tempo/repeated-spans.ts';
 import { outlineOf } from '../tempo/span-outline.ts';
 import { otlpJson } from '../tempo/trace-by-id.ts';
 import { countOf, encodeTrace, IdNumbers, type TraceSpans } from '../tempo/trace-spans.ts';
@@ -30,6 +33,8 @@ export interface NotableSpans {
 
 const errorCode = 2;
 const nodesPerStep = 2048;
+/** Above this many spans, a second query for the few that are shown costs less than all columns of the others. */
+const wholeSpansMax = 2000;
 
 /** Calls `read` with each value of a column of integers, as two halves. It is skipped for nulls. */
 function readIntegers(
@@ -156,8 +161,16 @@ function spanWith(batches: readonly RecordBatch[], id: string): number {
   return -1;
 }
 
+interface Choice {
+  readonly shown: ReadonlySet<Node>;
+  /** The shown spans, and those that place them in the tree and in time. */
+  readonly kept: readonly Node[];
+  readonly total: number;
+  readonly hasRepeatedIds: boolean;
+}
+
 /** The root, the span `wantedId`, the deepest failed spans, and then those with the most self time. */
-export function* notableSpans(trace: TraceSpans, spansMax: number, wantedId?: string): Generator<void, NotableSpans> {
+function* choose(trace: TraceSpans, spansMax: number, wantedId: string | undefined): Generator<void, Choice> {
   const [byStart, ids, idsEnd] = yield* nodesOf(trace);
   yield* link(byStart, idsEnd);
   const failed = byStart.filter(({ isError }) => isError).sort((a, b) => b.depth - a.depth);
@@ -169,11 +182,20 @@ export function* notableSpans(trace: TraceSpans, spansMax: number, wantedId?: st
   const last = byStart.reduce((a, b) => (b.offsetMs + b.durationMs > a.offsetMs + a.durationMs ? b : a));
   const kept = new Set<Node>();
   for (let node of [...shown, byStart[0], last]) for (; node && !kept.has(node); node = node.parent) kept.add(node);
+  const isSeen = new Uint8Array(idsEnd);
+  return { shown, kept: [...kept], total: byStart.length, hasRepeatedIds: ids.some((id) => isSeen[id]!++ > 0) };
+}
 
-  const nodes = [...kept].sort((a, b) => a.span - b.span);
+/** `spanOf` returns the number of a kept span in `batches`. */
+function* describe(
+  batches: readonly RecordBatch[],
+  { shown, kept, total }: Choice,
+  spanOf = ({ span }: Node): number => span,
+): Generator<void, NotableSpans> {
+  const nodes = kept.toSorted((a, b) => spanOf(a) - spanOf(b));
   const selfMs = new Map<object, number>();
   const resourceSpans: object[] = [];
-  const encoded = yield* encodeTrace({ ...trace, shown: Uint32Array.from(nodes, ({ span }) => span) });
+  const encoded = yield* encodeTrace({ batches, shown: Uint32Array.from(nodes, spanOf) });
   for (const { header, scopes } of encoded) {
     const spans: object[] = [];
     for (const scope of scopes) {
@@ -187,5 +209,54 @@ export function* notableSpans(trace: TraceSpans, spansMax: number, wantedId?: st
     }
     resourceSpans.push({ ...otlpJson.resource(header), scopeSpans: [{ spans }] });
   }
-  return { trace: { resourceSpans }, selfMs, total: byStart.length };
+  return { trace: { resourceSpans }, selfMs, total };
+}
+
+export type TracePart = Pick<TicketOf<'trace'>, 'spanIds' | 'outlineAbove'>;
+
+/** The id of a span, by its number. */
+function idAt(batches: readonly RecordBatch[], span: number): string {
+  let row = span;
+  for (const batch of batches) {
+    if (row < batch.numRows) return batch.getChild('span_id')?.get(row) ?? '';
+    row -= batch.numRows;
+  }
+  return '';
+}
+
+/**
+ * Chooses the spans of a large trace from its outline, and then reads only those. `found` is undefined if the trace has
+ * no span. `read` may return more than it is asked for.
+ */
+export async function loadNotableSpans<Outcome>(
+  read: (part: TracePart) => Promise<{ readonly batches: readonly RecordBatch[]; readonly outcome: Outcome }>,
+  task: Task,
+  spansMax: number,
+  wantedId?: string,
+): Promise<{ readonly found: NotableSpans | undefined; readonly outcome: Outcome }> {
+  const run = <T>(steps: Generator<void, T>): Promise<T> => task.run(steps, (result) => result);
+
+  /** Undefined if all spans have to be read whole: only their contents tell those with the same id apart. */
+  async function fromOutline(outline: readonly RecordBatch[]): Promise<NotableSpans | undefined> {
+    const all = new Uint32Array(countOf(outline)).map((_, span) => span);
+    const choice = await run(choose({ batches: outline, shown: all }, spansMax, wantedId));
+    if (choice.hasRepeatedIds || choice.kept.length > wholeSpansMax) return undefined;
+    const ids = new Map(choice.kept.map((node) => [node, idAt(outline, node.span)]));
+    const { batches } = await read({ spanIds: [...ids.values()] });
+    const readIds = batches.flatMap((batch) => [...(batch.getChild('span_id') ?? Array(batch.numRows))]);
+    const spans = new Map(readIds.map((id, span) => [id, span]));
+    // A span may have become unavailable between the two queries.
+    if (!ids.values().every((id) => spans.has(id))) return undefined;
+    return run(describe(batches, choice, (node) => spans.get(ids.get(node))!));
+  }
+
+  let { batches, outcome } = await read({ outlineAbove: wholeSpansMax });
+  if (batches.some((batch) => batch.numRows > 0 && !batch.getChild('trace_id'))) {
+    const found = await fromOutline(batches);
+    if (found) return { found, outcome };
+    ({ batches, outcome } = await read({}));
+  }
+  const trace = await run(resolveRepeatedIds(batches));
+  if (trace.shown.length === 0) return { found: undefined, outcome };
+  return { found: await run(describe(trace.batches, await run(choose(trace, spansMax, wantedId)))), outcome };
 }

@@ -7,8 +7,8 @@ import { sendInnerRequest } from '../http/inner-requests.ts';
 import { one, shown } from '../http/params.ts';
 import { accountOf, callerOf, singleTenant, workOf } from '../http/request.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
-import { findTrace, missingOf } from '../tempo/trace-by-id.ts';
-import { type NotableSpans, notableSpans } from './notable-spans.ts';
+import { missingOf, traceRows } from '../tempo/trace-by-id.ts';
+import { loadNotableSpans, type NotableSpans, type TracePart } from './notable-spans.ts';
 
 interface ToolContext {
   readonly reply: FastifyReply;
@@ -66,12 +66,9 @@ export class ToolCall implements Source {
   ): Promise<(NotableSpans & { readonly message: string }) | undefined> {
     const { reply, signal, options } = this.#context;
     const [call, { task }] = [new QueryCall(options, { ...callerOf(reply), signal }), workOf(reply)];
-    const { spans, outcome } = await findTrace(call, task, { traceId });
-    if (spans.shown.length === 0) return void requireComplete(outcome);
-    return task.run(notableSpans(spans, spansMax, spanId), (found) => ({
-      ...found,
-      message: missingOf(call, outcome),
-    }));
+    const read = (part: TracePart) => traceRows(call, task, { traceId, ...part });
+    const { found, outcome } = await loadNotableSpans(read, task, spansMax, spanId);
+    return found ? { ...found, message: missingOf(call, outcome) } : void requireComplete(outcome);
   }
 
   /** A property, so that a copy with another range has it too. */

@@ -4,7 +4,7 @@ import { itemsOf } from '@signaldb/otlp-rows';
 import { InstrumentationScope } from '@signaldb/proto/opentelemetry/proto/common/v1/common';
 import { Resource } from '@signaldb/proto/opentelemetry/proto/resource/v1/resource';
 import { ResourceSpans, ScopeSpans, Span } from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
-import type { QueryOutcome } from '@signaldb/protocol';
+import type { QueryOutcome, TicketOf } from '@signaldb/protocol';
 import type { Task } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryCall } from '../query-call.ts';
@@ -18,15 +18,25 @@ function rowsOfSpan(batch: RecordBatch, spanId: string): RecordBatch[] {
 }
 
 /** If the spans of a tenant exceed `router.traceBytesMax`, the outcome says that the trace is cut. */
+export async function traceRows(
+  call: QueryCall,
+  task: Task,
+  wanted: Omit<TicketOf<'trace'>, 'kind' | 'tenant'>,
+): Promise<{ readonly batches: readonly RecordBatch[]; readonly outcome: QueryOutcome }> {
+  const bytesMax = call.config.traceBytesMax;
+  const found = await call.runForEach((tenant) => ({ kind: 'trace', tenant, ...wanted, bytesMax }));
+  await task.begin();
+  return found;
+}
+
+/** The spans of a trace, or one of them, fit to be shown as a tree. */
 export async function findTrace(
   call: QueryCall,
   task: Task,
   wanted: { readonly traceId: string } & Partial<SpanTimes>,
   spanId?: string,
 ): Promise<{ readonly spans: TraceSpans; readonly outcome: QueryOutcome }> {
-  const bytesMax = call.config.traceBytesMax;
-  const { batches, outcome } = await call.runForEach((tenant) => ({ kind: 'trace', tenant, ...wanted, bytesMax }));
-  await task.begin();
+  const { batches, outcome } = await traceRows(call, task, { ...wanted, ...(spanId && { spanIds: [spanId] }) });
   const rows = spanId ? batches.flatMap((batch) => rowsOfSpan(batch, spanId)) : batches;
   return task.run(resolveRepeatedIds(rows), (spans) => ({ spans, outcome }));
 }

@@ -11,6 +11,13 @@ export const traceTickets = {
     ...times,
     /** The most memory that the rows may take, in bytes. Of a larger trace, the answer has only the first spans. */
     bytesMax: limit.optional(),
+    /** Only these spans are wanted. Queriers of 0.7 ignore it. */
+    spanIds: z.array(z.string()).optional(),
+    /**
+     * Of a trace with more spans, only `span_id`, `parent_span_id`, `start_time`, `duration_ns` and `status_code` are
+     * wanted. Queriers of 0.7 ignore it.
+     */
+    outlineAbove: limit.optional(),
   }),
   search: fields({
     tenant: tenantName,
