@@ -8,7 +8,7 @@ import { type BuildOptions, build, type Plugin } from 'esbuild';
 import { buildConsole } from '../packages/console/src/web-build/build.ts';
 import { bundleName, bundleWorker } from '../services/querier/src/threads/bundle-worker.ts';
 import { directImports } from './direct-imports.ts';
-import { englishZod, lazyHttp, loadedOnUse } from './lean-imports.ts';
+import { englishZod, lazyHttp, loadedOnUse, startInOneChunk } from './lean-imports.ts';
 
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
@@ -53,9 +53,9 @@ const withoutUnusedFiles: Plugin = {
     ),
 };
 
-/** A command's program is a bundle of its own. Chunks that it shared with the server would be many, and have more code. */
+/** Each program of `signaldb` is a bundle of its own. Chunks that they shared would be many, and have more code. */
 const programs = join(root, 'services', 'signaldb', 'src', 'programs');
-const programName = (path: string): string => `${basename(path, '.ts')}-command`;
+const programName = (path: string): string => `${basename(path, '.ts')}-program`;
 const separatePrograms: Plugin = {
   name: 'separate programs',
   setup: (b) =>
@@ -76,7 +76,12 @@ if (isForTests || service === 'signaldb')
       build({
         ...options,
         entryPoints: { [programName(name)]: join(programs, name) },
-        plugins: [loadedOnUse, directImports, withoutUnusedFiles, englishZod],
+        plugins: [
+          startInOneChunk(join(programs, name)),
+          ...(name === 'server.ts' ? [lazyHttp] : [loadedOnUse, withoutUnusedFiles]),
+          directImports,
+          englishZod,
+        ],
       }),
     ),
   );

@@ -5,9 +5,12 @@ import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Plugin } from 'esbuild';
 
-const namedImport = /^import \{([^}]*)\} from '(@signaldb\/[^']+)';/gm;
+const namedImport = /^import \{([^}]*)\} from '(@signaldb\/[^']+|zod)';/gm;
 const reExport = /^export (?:\{([^}]*)\}|\*) from '(\.[^']+)';/gm;
 const definition = /(?<=^export (?:const|class|(?:async )?function\*?) )\w+/gm;
+
+/** The object `z` has all of zod. Of a namespace, esbuild keeps only the members that are used. */
+const zodImport = "import * as z from 'zod';";
 
 /** The entries between the braces of an import or export, such as `a` or `a as b`, without types. */
 const valuesIn = (list: string): string[] =>
@@ -43,8 +46,10 @@ export const directImports: Plugin = {
       let contents = await readFile(path, 'utf8');
       for (const [statement, list, name] of contents.matchAll(namedImport)) {
         const origins = await originsIn(name!, dirname(path));
-        const imports = valuesIn(list!).map(
-          (entry) => `import { ${entry} } from ${JSON.stringify(origins.get(entry.split(' ')[0]!) ?? name)};`,
+        const imports = valuesIn(list!).map((entry) =>
+          entry === 'z'
+            ? zodImport
+            : `import { ${entry} } from ${JSON.stringify(origins.get(entry.split(' ')[0]!) ?? name)};`,
         );
         // The lines keep their numbers for the source map.
         contents = contents.replace(statement, () => imports.join('') + statement.replace(/[^\n]/g, ''));

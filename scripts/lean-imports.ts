@@ -1,7 +1,7 @@
 // Plugins of esbuild that keep a program from loading the parts of libraries that it doesn't use.
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import type { Plugin } from 'esbuild';
 
 /** An `import` of this module calls all its getters, one of which loads undici. That takes longer than Node's own start. */
@@ -50,3 +50,22 @@ export const englishZod: Plugin = {
       contents: "export { default as en } from './en.js';",
     })),
 };
+
+/**
+ * esbuild makes a chunk for each set of dynamic imports that reach a file, which gives hundreds, and Node takes about a
+ * millisecond for each. Here every dynamic import reaches the whole entry point, whose files thus stay together.
+ */
+export const startInOneChunk = (entryPoint: string): Plugin => ({
+  name: 'start in one chunk',
+  setup(b) {
+    b.onResolve({ filter: /^(\.|@signaldb\/)/ }, async ({ kind, path: name, resolveDir }) => {
+      if (kind !== 'dynamic-import') return undefined;
+      const { path } = await b.resolve(name, { kind: 'import-statement', resolveDir });
+      return path.endsWith('.ts') ? { path: relative(dirname(entryPoint), path), namespace: 'later' } : undefined;
+    });
+    b.onLoad({ filter: /./, namespace: 'later' }, ({ path }) => ({
+      contents: `import ${JSON.stringify(entryPoint)}; export * from ${JSON.stringify(`./${path}`)};`,
+      resolveDir: dirname(entryPoint),
+    }));
+  },
+});

@@ -1,10 +1,10 @@
 import { type Credentials, clientConfig, clientTls, credentialsOf } from '@signaldb/operations';
 import { defineConfig, z } from '@signaldb/runtime';
-import { signaldbConfig } from './config.ts';
+import { addressConfig } from './address-config.ts';
 import { type Endpoint, routerUrl, send } from './endpoint.ts';
 
 export const apiConfig = defineConfig({
-  ...signaldbConfig.shape,
+  ...addressConfig.shape,
   url: z
     .string()
     .optional()

@@ -6,13 +6,14 @@ import { routerConfig } from '@signaldb/router/config';
 import { runnerConfig } from '@signaldb/runner/config';
 import { dashboardsConfig } from '@signaldb/runner/dashboards-config';
 import { rulesConfig } from '@signaldb/runner/rules-config';
-import { authConfig, commonConfig, defineConfig, path, tlsConfig, type z } from '@signaldb/runtime';
+import { authConfig, commonConfig, defineConfig, tlsConfig, type z } from '@signaldb/runtime';
 import { writerConfig } from '@signaldb/writer/config';
+import { addressConfig } from './address-config.ts';
 
 /** The single process has the sections of all services, and a common one. */
 export const signaldbConfig = defineConfig({
   ...commonConfig,
-  dataDir: path().default('./data').describe('Directory of all data'),
+  dataDir: addressConfig.shape.dataDir,
   store: storeConfig,
   auth: authConfig,
   tls: tlsConfig,

@@ -1,5 +1,6 @@
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { checkName } from '@signaldb/iceberg';
+import { storeConfig } from '@signaldb/object-store';
 import {
   checkClusterStore,
   clientTls,
@@ -17,7 +18,8 @@ import { recordErasure } from '@signaldb/protocol/audit-actions';
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { signals } from '@signaldb/tables';
 import { eraseFromTable, surveyForErasure } from '@signaldb/writer';
-import { signaldbConfig } from './config.ts';
+import { writerConfig } from '@signaldb/writer/config';
+import { addressConfig } from './address-config.ts';
 import { type Endpoint, flightUrlSetting, routerUrl } from './endpoint.ts';
 import { progressPrinter } from './erase-progress.ts';
 import { eraseQueries } from './erase-queries.ts';
@@ -30,7 +32,9 @@ export const erase = defineCommand({
   parameters: ['<tenant>', '<table>', '<condition>'],
   description: 'deletes the rows for which an SQL condition is true, from all files of a table',
   config: defineConfig({
-    ...signaldbConfig.shape,
+    ...addressConfig.shape,
+    store: storeConfig,
+    writer: writerConfig,
     ...clusterCommandConfig,
     flightUrl: flightUrlSetting,
     yes: flag('Do not ask'),

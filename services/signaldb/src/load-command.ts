@@ -13,7 +13,7 @@ import {
 } from '@signaldb/pipeline-steps/load';
 import { loadOptions } from '@signaldb/pipeline-steps/load-options';
 import { callerDir, defineCommand, defineConfig, MemoryBudget, z } from '@signaldb/runtime';
-import { signaldbConfig } from './config.ts';
+import { addressConfig } from './address-config.ts';
 import { flightUrlSetting, routerUrl } from './endpoint.ts';
 import { explainFlightError, openFlight } from './flight-endpoint.ts';
 
@@ -23,7 +23,7 @@ export const load = defineCommand({
   parameters: ['<table>', '<file>...'],
   description: 'loads CSV, JSON, Parquet and Arrow files, directories or "-" into a table',
   config: defineConfig({
-    ...signaldbConfig.shape,
+    ...addressConfig.shape,
     ...loadOptions.shape,
     flightUrl: flightUrlSetting,
     tenant: z.string().optional().describe('Default: the account’s only tenant, or "default"'),

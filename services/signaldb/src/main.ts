@@ -1,10 +1,10 @@
 // The commands that people wait for have programs of their own, which scripts/build.ts bundles one by one. So they load
 // only the code that they need. The server's program has all commands too, for its help and for flags before a command.
 
-function run(args: readonly string[]): Promise<unknown> {
+function programFor(args: readonly string[]): Promise<{ run(): Promise<void> }> {
   switch (args[0]) {
     case '--version':
-      return args.length === 1 ? import('./programs/query.ts') : import('./server.ts');
+      return args.length === 1 ? import('./programs/version.ts') : import('./programs/server.ts');
     case 'sql':
     case 'promql':
     case 'logql':
@@ -23,8 +23,8 @@ function run(args: readonly string[]): Promise<unknown> {
     case 'import':
       return import('./programs/import.ts');
     default:
-      return import('./server.ts');
+      return import('./programs/server.ts');
   }
 }
 
-await run(process.argv.slice(2));
+await (await programFor(process.argv.slice(2))).run();

@@ -16,7 +16,7 @@ import { createBackoff, retry } from '@signaldb/runtime/async';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 import { ipMetadata } from './dial.ts';
-import { VersionsClient } from './versions-client.ts';
+import type { VersionsClient } from './versions-client.ts';
 
 const methods = pb.ControlPlaneService;
 
@@ -36,7 +36,7 @@ export function connectControlPlane(
 ): ControlPlane {
   const { timeoutMs = 5000, advertisedIp } = options;
   const channel = openChannel({ ...options, address, timeoutMs });
-  const versions = new VersionsClient({ ...options, timeoutMs });
+  let versions: VersionsClient | undefined;
   const closed = new AbortController();
 
   return {
@@ -78,6 +78,11 @@ export function connectControlPlane(
       return Number(message.revision) === known.revision ? known : wire.stateFromWire(message);
     },
     async currentVersions(request) {
+      if (!versions) {
+        // Commands don't make this call, and start faster without Flight.
+        const { VersionsClient } = await import('./versions-client.ts');
+        versions ??= new VersionsClient({ ...options, timeoutMs });
+      }
       return closed.signal.aborted ? undefined : versions.ask(channel.location(), request);
     },
     async tableLocations(tenant) {
@@ -162,7 +167,7 @@ export function connectControlPlane(
     async close() {
       closed.abort();
       channel.close();
-      versions.close();
+      versions?.close();
     },
   };
 

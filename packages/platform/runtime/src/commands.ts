@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { type ConfigSchema, defineConfig } from './config/define.ts';
-import { splitArguments } from './config/flag-source.ts';
+import { isKnownFlag, splitArguments } from './config/flag-source.ts';
 import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
 import {
@@ -88,6 +88,12 @@ export async function runCommand(
     process.exitCode = 1;
   }
   return true;
+}
+
+/** Whether the arguments name a command, and have only flags of its settings and those of the program. */
+export function knowsAllFlags(program: Program, argv: readonly string[]): boolean {
+  const call = findCall(program, argv);
+  return call?.flags.every((flag) => isKnownFlag(flag.split('=', 1)[0]!, configLeaves(call.config))) ?? false;
 }
 
 interface Call {

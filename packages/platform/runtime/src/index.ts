@@ -1,6 +1,6 @@
 export { default as editDistance } from 'leven';
 export { browserGuardOf } from './browser-guard.ts';
-export { type Command, defineCommand, programCall, runCommand } from './commands.ts';
+export { type Command, defineCommand, knowsAllFlags, programCall, runCommand } from './commands.ts';
 export { type AuthConfig, authConfig, commonConfig, controlPlaneConfig, tlsConfig } from './config/common.ts';
 export { connectionAge, keepAliveOf } from './config/connection-age.ts';
 export { advertisedHost, defineConfig, host, path, port, secret, z } from './config/define.ts';

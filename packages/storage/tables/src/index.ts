@@ -11,10 +11,10 @@ export {
   holdOf,
   nameBeforeReplacement,
   nameOfReplaced,
-  retainedSignalOf,
   retentionHoldProperty,
   tagEndMs,
 } from './restored-tables.ts';
+export { retainedSignalOf } from './retained-signal.ts';
 export {
   limitForms,
   parseLimits,

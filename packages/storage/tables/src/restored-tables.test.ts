@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { userTableProperty } from './index.ts';
-import { formatHold, holdOf, nameOfReplaced, retainedSignalOf, retentionHoldProperty } from './restored-tables.ts';
+import { formatHold, holdOf, nameOfReplaced, retentionHoldProperty } from './restored-tables.ts';
+import { retainedSignalOf } from './retained-signal.ts';
 
 it.each([
   [1000, 999, true],

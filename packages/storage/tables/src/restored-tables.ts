@@ -1,8 +1,5 @@
 // What backups and restores leave in a catalog, as far as maintenance and `status` have to know it.
 import { snapshotById, type TableMetadata } from '@signaldb/iceberg';
-import type { SignalTable } from './signal-table.ts';
-import { signalTableOf } from './signals.ts';
-import { userTableProperty } from './table-properties.ts';
 
 /** The table property with which a restore suspends the retention. */
 export const retentionHoldProperty = 'signaldb.retention-hold';
@@ -38,10 +35,6 @@ export const nameOfReplaced = (name: string): string =>
 
 /** The name that a table had before a restore replaced it. Other names are returned unchanged. */
 export const nameBeforeReplacement = (name: string): string => name.replace(/(_replaced_\d{14})+$/, '');
-
-/** The signal whose retention applies to a table, also after a restore has replaced the table. */
-export const retainedSignalOf = (name: string, properties: TableMetadata['properties']): SignalTable | undefined =>
-  properties[userTableProperty] === undefined ? signalTableOf(nameBeforeReplacement(name)) : undefined;
 
 /** The tags with which a backup or a verification keeps the files that it reads begin with this. */
 export const backupTagPrefix = 'signaldb-backup-';

@@ -3,6 +3,7 @@ import {
   hasWrongChecksum,
   metadataText,
   parseTableMetadata,
+  type RelocatedDeletes,
   type TableMetadata,
   withChecksum,
 } from '@signaldb/iceberg';
@@ -69,3 +70,7 @@ export function withRoot(store: ObjectStore, root: string): ObjectStore {
     keyOf: (uri) => (uri.startsWith(`${root}/`) ? uri.slice(root.length + 1) : store.keyOf(uri)),
   };
 }
+
+/** Few tables have delete files, so Arrow and the encoder of Parquet are loaded for the first one. */
+export const relocateDeletes = async (file: Uint8Array, relocate: (uri: string) => string): Promise<RelocatedDeletes> =>
+  (await import('../store/relocate-deletes.ts')).relocateDeletes(file, relocate);

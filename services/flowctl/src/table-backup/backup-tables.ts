@@ -15,7 +15,6 @@ import {
 import type { ObjectStore } from '@signaldb/object-store';
 import { clusterTime, rootOf } from '@signaldb/operations';
 import { traceIndexProperty } from '@signaldb/side-files/trace-index';
-import { relocateDeletes } from '../store/relocate-deletes.ts';
 import {
   type BackupIndex,
   type BackupTable,
@@ -26,7 +25,7 @@ import {
   tablesOf,
   writeIndex,
 } from './backup-index.ts';
-import { folderOf, readChecksums, writeChecksums } from './backup-layout.ts';
+import { folderOf, readChecksums, relocateDeletes, writeChecksums } from './backup-layout.ts';
 import { rowsAreCommitted } from './committed-rows.ts';
 import { copyTableFiles } from './copy-files.ts';
 import { keepNewest } from './earlier-backups.ts';

@@ -10,9 +10,8 @@ import {
 import type { ObjectStore } from '@signaldb/object-store';
 import { retry } from '@signaldb/runtime/async';
 import { acceptedAfterProperty, formatHold, lastDropMs, nameOfReplaced, retentionHoldProperty } from '@signaldb/tables';
-import { relocateDeletes } from '../store/relocate-deletes.ts';
 import type { BackupIndex, BackupTable } from './backup-index.ts';
-import { markedKey, readChecksums, readMetadata, withRoot } from './backup-layout.ts';
+import { markedKey, readChecksums, readMetadata, relocateDeletes, withRoot } from './backup-layout.ts';
 import { Progress } from './progress.ts';
 import { restoreFiles } from './restore-files.ts';
 

@@ -8,6 +8,7 @@ import { presets, stepTypes } from '@signaldb/runner';
 import { callerDir, defineCommand, defineConfig, programCall, z } from '@signaldb/runtime';
 import { pause } from '@signaldb/runtime/async';
 import { type ApiConfig, apiConfig, callApi, pathOf } from '../api-client.ts';
+import { signaldbConfig } from '../config.ts';
 import { UnreachableError } from '../endpoint.ts';
 import { runLocally } from './local-server.ts';
 import { readPipelineFile, reject, warn } from './pipeline-file.ts';
@@ -81,6 +82,7 @@ const run = defineCommand({
   parameters: ['[file]'],
   description: 'starts a pipeline in a running SignalDB, or replaces the one of its name',
   config: defineConfig({
+    ...signaldbConfig.shape,
     ...apiConfig.shape,
     local: flag('Start SignalDB in this process, and run the pipeline with all permissions until it completes'),
     wait: flag('Return when the pipeline has completed, or has read all rows that are committed'),

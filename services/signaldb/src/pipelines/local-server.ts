@@ -37,7 +37,7 @@ export async function withLocalServer(
 
 /** `signaldb run --local`: the server of the settings, with the file among the operator's own. */
 export function runLocally(
-  config: ApiConfig,
+  config: SignaldbConfig,
   file: string,
   follow: (reached: Pick<ApiConfig, 'router' | 'url'>) => Promise<void>,
 ): Promise<void> {

@@ -1,4 +1,4 @@
 import { erase } from '../erase-command.ts';
 import { runOneOf } from '../program.ts';
 
-await runOneOf([erase]);
+export const run = (): Promise<void> => runOneOf([erase]);

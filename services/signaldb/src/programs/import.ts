@@ -1,4 +1,4 @@
 import { importCommands } from '../import/commands.ts';
 import { runOneOf } from '../program.ts';
 
-await runOneOf(importCommands);
+export const run = (): Promise<void> => runOneOf(importCommands);

@@ -1,4 +1,4 @@
 import { load } from '../load-command.ts';
 import { runOneOf } from '../program.ts';
 
-await runOneOf([load]);
+export const run = (): Promise<void> => runOneOf([load]);

@@ -4,4 +4,4 @@ import { sql } from '../terminal/sql-command.ts';
 import { tail } from '../terminal/tail-command.ts';
 import { trace } from '../terminal/trace-command.ts';
 
-await runOneOf([sql, promql, logql, tail, traceql, trace]);
+export const run = (): Promise<void> => runOneOf([sql, promql, logql, tail, traceql, trace]);

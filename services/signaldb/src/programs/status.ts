@@ -1,4 +1,4 @@
 import { status } from '../pipelines/status-command.ts';
 import { runOneOf } from '../program.ts';
 
-await runOneOf([status]);
+export const run = (): Promise<void> => runOneOf([status]);

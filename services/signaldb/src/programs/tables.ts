@@ -1,4 +1,4 @@
 import { runOneOf } from '../program.ts';
 import { tableCommands } from '../table-commands.ts';
 
-await runOneOf(tableCommands);
+export const run = (): Promise<void> => runOneOf(tableCommands);

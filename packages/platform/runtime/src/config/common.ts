@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
-import { defineConfig, host, hostName, path, port, z } from './define.ts';
+import { z } from 'zod';
+import { defineConfig, host, hostName, path, port } from './define.ts';
 import { memoryConfig } from './memory.ts';
 
 /**

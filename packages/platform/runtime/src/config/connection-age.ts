@@ -1,4 +1,4 @@
-import { z } from './define.ts';
+import { z } from 'zod';
 
 /**
  * The longest time for which clients keep a gRPC connection. Needed behind a load balancer that distributes

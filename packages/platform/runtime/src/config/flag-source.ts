@@ -13,12 +13,16 @@ const leafOf = (name: string, leaves: readonly ConfigLeaf[]) =>
 const secretOf = (name: string, leaves: readonly ConfigLeaf[]) =>
   leaves.find(({ flag, secret }) => secret && `${flag}-file` === name);
 
+/** Whether a name is `--config`, or the flag of one of these settings or of its file. */
+export const isKnownFlag = (name: string, leaves: readonly ConfigLeaf[]): boolean =>
+  name === '--config' || Boolean(leafOf(name, leaves) ?? secretOf(name, leaves));
+
 /** Splits a command line. An unknown flag takes no value. Everything after `--` is a word. */
 export function splitArguments(args: readonly string[], leaves: readonly ConfigLeaf[]): Arguments {
   const flags: { name: string; text: string | undefined }[] = [];
   const words: string[] = [];
   const nameOf = (arg: string) => arg.split('=', 1)[0]!;
-  const isKnown = (name: string) => name === '--config' || Boolean(leafOf(name, leaves) ?? secretOf(name, leaves));
+  const isKnown = (name: string) => isKnownFlag(name, leaves);
   const takes = (name: string, next: string) =>
     leafOf(name, leaves)?.type === 'boolean'
       ? parseBoolean(next) !== undefined

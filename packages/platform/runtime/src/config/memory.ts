@@ -1,4 +1,5 @@
-import { defineConfig, z } from './define.ts';
+import { z } from 'zod';
+import { defineConfig } from './define.ts';
 
 export const memoryConfig = defineConfig({
   bytesMax: z

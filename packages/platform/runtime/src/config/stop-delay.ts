@@ -1,4 +1,4 @@
-import { z } from './define.ts';
+import { z } from 'zod';
 
 /** How long a service behind a load balancer continues to answer after it was asked to stop. */
 export function stopDelay(defaultMs: number): z.ZodDefault<z.ZodNumber> {

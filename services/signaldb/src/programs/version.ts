@@ -1,0 +1,3 @@
+import { programVersion } from '@signaldb/runtime';
+
+export const run = async (): Promise<void> => console.log(`signaldb ${programVersion}`);
