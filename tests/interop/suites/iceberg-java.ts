@@ -29,7 +29,7 @@ const partitionBy = { time_hour: 'hour(hour)' };
 export const name = 'iceberg-java';
 
 const source = join(import.meta.dirname, '../java/IcebergChecks.java');
-const jars = ['org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0', 'org.slf4j:slf4j-api:2.0.17'];
+const jars = ['org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0', 'org.slf4j:slf4j-api:2.0.20'];
 
 type RunJava = (...args: (string | number)[]) => Promise<Record<string, number>>;
 

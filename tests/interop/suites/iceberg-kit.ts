@@ -14,10 +14,10 @@ const jars = [
   'org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0',
   'org.apache.iceberg:iceberg-core:1.12.0:jar:tests',
   'org.apache.iceberg:iceberg-api:1.12.0:jar:tests',
-  'org.junit.platform:junit-platform-console-standalone:1.14.1',
-  'org.assertj:assertj-core:3.27.6',
-  'net.bytebuddy:byte-buddy:1.17.7',
-  'org.slf4j:slf4j-api:2.0.17',
+  'org.junit.platform:junit-platform-console-standalone:6.1.3',
+  'org.assertj:assertj-core:3.27.7',
+  'net.bytebuddy:byte-buddy:1.18.17',
+  'org.slf4j:slf4j-api:2.0.20',
 ];
 
 /**
