@@ -23,9 +23,9 @@ export interface ChangeAsInsert {
 
 /**
  * Which parameters after SET get the type of their column: none, those that are the whole value, or also operands of
- * `+`, `-`, `*`, `/`, `%` and `||`.
+ * `+`, `-`, `*`, `/`, `%` and `||`. With `intervals`, every operand that is added to a time is an interval.
  */
-export type TypedParameters = 'none' | 'values' | 'operands';
+export type TypedParameters = 'none' | 'values' | 'operands' | 'intervals';
 
 interface Assignment {
   readonly column: Token;
@@ -33,6 +33,21 @@ interface Assignment {
 }
 
 const operators = new Set(['+', '-', '*', '/', '%', '|']);
+const beforeOperand = ['CASE', 'WHEN', 'THEN', 'ELSE', 'AND', 'OR', 'NOT', 'BETWEEN', 'SELECT', 'FROM', 'WHERE'];
+
+/** The first token of the arithmetic expression with which a range ends. */
+function sumStart(tokens: readonly Token[], [from, to]: TokenRange): number {
+  const { depth } = tokens[to]!;
+  let openCases = 0;
+  for (let at = to - 1; at >= from; at--) {
+    const token = tokens[at]!;
+    if (token.depth > depth) continue;
+    if (isWord(token, 'END')) openCases++;
+    else if (openCases > 0) openCases -= isWord(token, 'CASE') ? 1 : 0;
+    else if (token.depth < depth || ',<=>'.includes(token.text) || isWord(token, ...beforeOperand)) return at + 1;
+  }
+  return from;
+}
 
 /** Rewrites a statement that changes rows as an INSERT of the rows that it changes. */
 export abstract class ChangeWriter extends StatementCursor {
@@ -124,7 +139,8 @@ export abstract class ChangeWriter extends StatementCursor {
       out.add(' coalesce(');
       out.copy([at, at + 1]);
       out.add(',');
-      if (this.#isAddedToTime(at, column)) out.add('NULL::INTERVAL');
+      const timeType = ['+', '-'].includes(this.tokens[at - 1]!.text) ? this.#timeTypeOf(column) : undefined;
+      if (timeType) this.#writeRestOfTime(at, value, timeType);
       else {
         out.copy(alias);
         out.add('.');
@@ -136,10 +152,28 @@ export abstract class ChangeWriter extends StatementCursor {
     out.copy([start, value[1]]);
   }
 
-  #isAddedToTime(at: number, column: Token): boolean {
+  /** The type of a column of timestamps. Undefined for other columns. */
+  #timeTypeOf(column: Token): string | undefined {
     const { columns, types } = this.table;
     const type = types[columns.indexOf(findName(columns, nameOf(column) ?? '') ?? '')];
-    return type?.startsWith('TIMESTAMP') === true && ['+', '-'].includes(this.tokens[at - 1]!.text);
+    return type?.startsWith('TIMESTAMP') ? type : undefined;
+  }
+
+  /**
+   * Writes an expression with the type of a parameter after `+` or `-`, in a sum that gives a time. That is a time minus
+   * the terms before `+`: an interval if they are a time, and a time if they are an interval.
+   */
+  #writeRestOfTime(at: number, value: TokenRange, timeType: string): void {
+    const { out } = this;
+    const from = sumStart(this.tokens, [value[0], at - 1]);
+    const before = Array.from({ length: at - 1 - from }, (_, i) => from + i);
+    const isInterval = this.#typed === 'intervals' || this.tokens[at - 1]!.text === '-' || before.length === 0;
+    if (isInterval || before.some((place) => this.#isTyped(place, value))) out.add('NULL::INTERVAL');
+    else {
+      out.add(`NULL::${timeType} - (`);
+      out.copy([from, at - 1]);
+      out.add(')');
+    }
   }
 
   #isTyped(at: number, [from, to]: TokenRange): boolean {
@@ -147,7 +181,7 @@ export abstract class ChangeWriter extends StatementCursor {
     if (to - from === 1) return true;
     const isOperator = (place: number) => place >= from && place < to && operators.has(this.tokens[place]!.text);
     const hasCast = this.tokens[at + 1]?.text === ':';
-    return this.#typed === 'operands' && !hasCast && (isOperator(at - 1) || isOperator(at + 1));
+    return this.#typed !== 'values' && !hasCast && (isOperator(at - 1) || isOperator(at + 1));
   }
 
   #assignments(range: TokenRange): Assignment[] {

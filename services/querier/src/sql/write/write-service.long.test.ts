@@ -356,6 +356,7 @@ describe('a write is described', () => {
     fields.push(new Field('n', new Int32(), true), new Field('price', new Decimal(2, 9, 128), true));
     fields.push(new Field('name', new Utf8(), true));
     await makeTable('keyed', fields, { 'identifier-field-ids': [1] });
+    const [time, interval] = ['Timestamp<NANOSECOND>', 'Interval<MONTH_DAY_NANO>'];
     for (const [sql, ...types] of [
       ['UPDATE keyed AS k SET "at" = ? WHERE id = ?', 'Timestamp<NANOSECOND>', 'Int32'],
       [
@@ -366,6 +367,11 @@ describe('a write is described', () => {
       ['UPDATE keyed SET n = n + ?, price = (? - price) * ?::DOUBLE', 'Int32', 'Decimal[9e+2]', 'Float64'],
       ['UPDATE keyed SET name = name || ?, n = ?', 'Utf8', 'Int32'],
       ['UPDATE keyed SET "at" = "at" + ?, n = ?', 'Interval<MONTH_DAY_NANO>', 'Int32'],
+      ['UPDATE keyed SET "at" = INTERVAL 1 DAY + ?', time],
+      ['UPDATE keyed SET "at" = to_days(?::INTEGER) + to_hours(n) + ? + ? - ?', 'Int32', time, interval, interval],
+      ['UPDATE keyed SET "at" = now() + INTERVAL 1 DAY + ?', interval],
+      ['UPDATE keyed SET "at" = greatest("at" + ?, n * INTERVAL 1 DAY + ?)', interval, time],
+      ['UPDATE keyed SET "at" = CASE WHEN "at" > "at" + ? THEN INTERVAL 1 DAY + ? END + ?', interval, time, interval],
     ]) {
       const [described] = await querier.call(describeStatement, { sql: sql! });
       expect(schemaOfText(described!.parameters!).fields.map(({ type }) => String(type))).toEqual(types);

@@ -84,8 +84,10 @@ export class WriteService {
         });
         return { statementType, parameters };
       };
-      // An operand may need another type than its column, as in `day = day + ?`.
-      return described('operands').catch(() => described('values'));
+      // An operand may need another type than its column, as in `day = day + ?`, and not all kinds of times can be compared.
+      return described('operands')
+        .catch(() => described('intervals'))
+        .catch(() => described('values'));
     }
     if (statement.kind === 'DROP_TABLE' || statement.kind === 'DROP_VIEW')
       return { statementType, parameters: undefined };
