@@ -28,6 +28,17 @@ it('runs a burst of short queries on one thread', async () => {
   expect(starts).toHaveLength(1);
 });
 
+it('has one further thread ready when a query comes during a slow one', async () => {
+  await jest.runAllTimersAsync();
+  expect(starts).toHaveLength(2);
+  starts[1]!.resolve(thread('second'));
+  await jest.runAllTimersAsync();
+  const second = await queue.take(never);
+  queue.give(second);
+  await jest.runAllTimersAsync();
+  expect([second.name, starts.length]).toEqual(['second', 2]);
+});
+
 it('starts one thread at a time behind a long query, and lends whichever is free first', async () => {
   const waiting = Array.from({ length: 3 }, () => queue.take(never));
   await jest.runAllTimersAsync();

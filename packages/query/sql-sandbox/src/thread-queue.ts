@@ -11,7 +11,8 @@ interface Waiter<T> {
 
 /**
  * Lends threads to queries. Starting one costs as much as a hundred small queries. So a query takes whichever thread is
- * free first, and a further one is started only while queries keep waiting, one at a time.
+ * free first, and a further one is started only when none has been idle for a while, one at a time. This happens even if
+ * no query waits yet, so that a short query finds a thread beside a slow one.
  */
 export class ThreadQueue<T extends { terminate(): unknown }> {
   readonly #start: () => Promise<T>;
@@ -29,12 +30,13 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
   /** Rejects with the signal's reason, or if a thread can't be started. */
   async take(signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
+    if (this.#idle.length === 1) this.#growLater();
     if (this.#idle.length > 0) return this.#idle.pop()!;
     const waiter = Promise.withResolvers<T>();
     const leave = () => this.#waiters.delete(waiter) && waiter.reject(signal.reason);
     signal.addEventListener('abort', leave);
     this.#waiters.add(waiter);
-    if (this.#waiters.size === 1) this.#growLater();
+    if (this.#timer === undefined) this.#growLater();
     return waiter.promise.finally(() => signal.removeEventListener('abort', leave));
   }
 
@@ -42,7 +44,13 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
   give(thread: T): void {
     const waiter = this.#nextWaiter();
     if (waiter) waiter.resolve(thread);
-    else if (this.#idle.push(thread) > keptMax) setTimeout(() => this.#trim(), idleMs).unref();
+    else this.#keep(thread);
+  }
+
+  #keep(thread: T): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (this.#idle.push(thread) > keptMax) setTimeout(() => this.#trim(), idleMs).unref();
   }
 
   #nextWaiter(): Waiter<T> | undefined {
@@ -53,18 +61,22 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
 
   #growLater(): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#waiters.size > 0 && !this.#isStarting && this.#grow(), startAfterMs);
+    this.#timer = setTimeout(() => {
+      this.#timer = undefined;
+      if (!this.#isStarting) void this.#grow();
+    }, startAfterMs);
   }
 
   async #grow(): Promise<void> {
     this.#isStarting = true;
     try {
       this.give(await this.#start());
+      if (this.#idle.length === 0) this.#growLater();
     } catch (error) {
       this.#nextWaiter()?.reject(error);
+      if (this.#waiters.size > 0) this.#growLater();
     }
     this.#isStarting = false;
-    if (this.#waiters.size > 0) this.#growLater();
   }
 
   /** The newest idle thread is used first, so the oldest one wasn't needed. */
