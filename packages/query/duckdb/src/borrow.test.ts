@@ -27,6 +27,22 @@ describe('a lent connection', () => {
     expect(await connection.run('DROP TABLE t')).toBe(0);
   });
 
+  it('runs short statements, and parses, with one call each', async () => {
+    const loan = connection.lend();
+    let calls = 0;
+    const borrowed = borrowConnection(loan.address, { beforeCall: () => calls++ });
+    expect(await borrowed.runShort("CREATE TEMP VIEW short AS SELECT 'ü' AS a")).toBe('');
+    expect(await borrowed.runShort('FROM short')).toBe('ü');
+    await expect(borrowed.runShort('SELECT b FROM short')).rejects.toMatchObject({ position: { column: 8 } });
+    await expect(borrowed.runShort('SELECT 1\0')).rejects.toMatchObject({ kind: 'Statement' });
+    expect((await borrowed.parse('SELECT 1')).statements).toHaveLength(1);
+    expect(calls).toBe(4);
+    const { release } = borrowed.registerBatches('rows', await (await borrowed.query('FROM short')).batches());
+    await expect(borrowed.runShort('FROM rows')).rejects.toMatchObject({ kind: 'Busy' });
+    release();
+    loan.release();
+  });
+
   it('looks before each call whether the query is still wanted', async () => {
     const loan = connection.lend();
     const abort = new AbortController();

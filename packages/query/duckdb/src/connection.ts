@@ -3,11 +3,11 @@ import { describePrepared, type StatementDescription } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
 import { execute } from './execute.ts';
 import type { Calls } from './ffi/calls.ts';
-import type { Pointer } from './ffi/library.ts';
+import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { Lease } from './lease.ts';
 import type { Parameters } from './parameters.ts';
 import type { Prepared } from './prepared.ts';
-import { type ExtractedStatements, extractStatements, refuseNul } from './prepared.ts';
+import { checkedText, type ExtractedStatements, extractStatements, refuseNul, takeValue } from './prepared.ts';
 import type { BatchLimits, QueryResult } from './query-result.ts';
 import { quoteLiteral } from './quote.ts';
 import { RegisteredBatches, type Registration } from './registered-batches.ts';
@@ -113,6 +113,20 @@ export class Connection implements AsyncDisposable {
     });
   }
 
+  /**
+   * Runs short statements, such as CREATE VIEW, with one call into DuckDB. `run` takes five for each, and binds it twice.
+   * They don't take turns with other queries. Returns the first value of the result as text, or '' if there is none.
+   * @throws DuckDbError `Busy` while batches are registered, because nothing checks how often they would be read
+   */
+  runShort(sql: string, { signal }: Pick<QueryOptions, 'signal'> = {}): Promise<string> {
+    return this.#during(signal, async () => {
+      if (this.#registered !== undefined)
+        throw new DuckDbError('Busy', `release the batches of ${this.#registered.name} first`);
+      const [text, result] = [checkedText(sql, this.#sqlBytesMax), Buffer.alloc(resultBytes)];
+      return takeValue(await this.#calls.call(library().query, this.#pointer, text, result), result, sql);
+    });
+  }
+
   /** Describes a statement without running it: its type, columns and parameters. */
   describe(sql: string): Promise<StatementDescription> {
     return this.#during(undefined, (lease) =>
@@ -141,9 +155,7 @@ export class Connection implements AsyncDisposable {
   /** The syntax tree as JSON. The text can be passed on, however deep the tree is. */
   async parseToJson(sql: string): Promise<string> {
     refuseNul(sql);
-    const result = await this.query(`SELECT json_serialize_sql(${quoteLiteral(sql)})`, { stream: false });
-    const table = await result.table();
-    const json = String(table.getChildAt(0)?.get(0));
+    const json = await this.runShort(`SELECT json_serialize_sql(${quoteLiteral(sql)})`);
     if (!json.startsWith('{"error":true')) return json;
     const { error_message: message, error_type: type, ...rest } = JSON.parse(json);
     if (type !== 'parser') throw new DuckDbError('Statement', String(message));

@@ -1,3 +1,4 @@
+import { takeText } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
 import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer, resultBytes } from './ffi/library.ts';
@@ -19,6 +20,15 @@ export function refuseNul(sql: string): void {
   if (sql.includes('\0')) throw new DuckDbError('Statement', 'the SQL text contains a NUL character');
 }
 
+/** @throws DuckDbError `Statement` if the text is longer than `sqlBytesMax` or contains a NUL */
+export function checkedText(sql: string, sqlBytesMax: number): Buffer {
+  refuseNul(sql);
+  const text = cString(sql);
+  if (text.length > sqlBytesMax)
+    throw new DuckDbError('Statement', `the SQL text has ${text.length} bytes; the limit is ${sqlBytesMax}`);
+  return text;
+}
+
 /**
  * Parses a text with any number of statements.
  * @throws DuckDbError `Parser`, with the position; `Statement` if the text is longer than `sqlBytesMax` or contains a
@@ -31,10 +41,7 @@ export async function extractStatements(
   sqlBytesMax: number,
 ): Promise<ExtractedStatements> {
   const lib = library();
-  refuseNul(sql);
-  const text = cString(sql);
-  if (text.length > sqlBytesMax)
-    throw new DuckDbError('Statement', `the SQL text has ${text.length} bytes; the limit is ${sqlBytesMax}`);
+  const text = checkedText(sql, sqlBytesMax);
   const out = cell();
   const count = Number(await calls.call(lib.extract_statements, connection, text, out));
   const extracted = pointerIn(out);
@@ -62,10 +69,17 @@ export async function extractStatements(
 
 /** Runs a short statement on this thread and discards its result. @throws DuckDbError */
 export function runNow(connection: Pointer, sql: string): void {
-  const lib = library();
   const result = Buffer.alloc(resultBytes);
-  const state = lib.query(connection, cString(sql), result);
-  const error = state === 0 ? undefined : parseError(lib.result_error(result), sql);
-  lib.destroy_result(result);
-  if (error !== undefined) throw error;
+  takeValue(library().query(connection, cString(sql), result), result, sql);
+}
+
+/** Frees the result of `duckdb_query`, and returns its first value as text. @throws DuckDbError unless `state` is 0 */
+export function takeValue(state: number, result: Buffer, sql: string): string {
+  const lib = library();
+  try {
+    if (state !== 0) throw parseError(lib.result_error(result), sql);
+    return takeText(lib.value_varchar(result, 0, 0));
+  } finally {
+    lib.destroy_result(result);
+  }
 }

@@ -28,7 +28,7 @@ export interface RowJob {
   readonly connection: bigint;
   readonly sqlBytesMax: number;
   readonly gate: SharedArrayBuffer;
-  readonly call: Call;
+  readonly call: Exclude<Call, { type: 'parse' }>;
 }
 
 /** What the thread reports about a call. */
@@ -71,12 +71,8 @@ async function run({ connection: address, sqlBytesMax, gate: shared, call }: Row
   };
   const connection = borrowConnection(address, { sqlBytesMax, beforeCall });
   const { id } = call;
-  if (call.type === 'parse') {
-    unsent.push({ type: 'parsed', id, tree: await connection.parseToJson(call.sql) });
-    return;
-  }
   if (call.type === 'query') await createTables(connection, call, signal);
-  for (const view of call.views) await connection.run(view, { signal });
+  for (const view of call.views) await connection.runShort(view, { signal });
   if (call.type === 'describe') {
     const descriptions: DescriptionParts[] = [];
     for (const statement of call.statements) descriptions.push(await describeStatement(connection, statement));

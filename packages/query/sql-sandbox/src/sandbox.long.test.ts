@@ -262,6 +262,18 @@ describe('Sandbox', () => {
     },
   );
 
+  it('parses while queries wait for threads', async () => {
+    const sandbox = start();
+    await run(sandbox, 'SELECT 1');
+    const { signal } = new AbortController();
+    // Nobody reads these results, so each query keeps its thread.
+    const queries = Array.from({ length: 8 }, () => sandbox.query([], 'FROM range(1000000000)', [], signal));
+    const parsed = queries[0]!.then(() => sandbox.parse('SELECT 2')).then(() => 'parsed');
+    const first = await Promise.race([parsed, Promise.allSettled(queries.slice(0, -1))]);
+    await Promise.allSettled([...queries, sandbox.close()]);
+    expect(first).toBe('parsed');
+  });
+
   it('fails its calls when it dies', async () => {
     const sandbox = start();
     const waiting = [run(sandbox, slow), sandbox.parse('SELECT 1').then(() => run(sandbox, slow))];

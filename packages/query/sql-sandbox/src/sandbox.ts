@@ -92,8 +92,8 @@ export class Sandbox {
     this.#child = fork(new URL(file, import.meta.url), {
       serialization: 'advanced',
       cwd: settings.allowedDirectories?.[0],
-      // Node.js 26 can abort during a fast API call; see scripts/server-flags.ts.
-      execArgv: ['--no-turbo-fast-api-calls'],
+      // The flags are explained in scripts/server-flags.ts.
+      execArgv: ['--always-sparkplug', '--no-turbo-fast-api-calls'],
       // The environment has only settings of Node, because SQL must not be able to read it.
       env: {
         NODE_NO_WARNINGS: '1',

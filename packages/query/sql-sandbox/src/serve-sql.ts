@@ -9,6 +9,7 @@ import { type Call, errorParts, type FromProcess, type ToProcess } from './proce
 import { RenewedDatabase } from './renewed-database.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
+import type { RowJob } from './row-thread.ts';
 import { runInThread } from './row-threads.ts';
 import { WindowFeed } from './window-feed.ts';
 
@@ -125,6 +126,9 @@ function answer(call: Call): void {
 async function serve(call: Call): Promise<void> {
   if (database === undefined) throw new Error('no database is open');
   const { id } = call;
+  // Parsing is one call into DuckDB. It needs no thread of its own, so it doesn't wait for one.
+  if (call.type === 'parse')
+    return send({ type: 'parsed', id, tree: await database.withConnection((own) => own.parseToJson(call.sql)) });
   const abort = new AbortController();
   const windowed = call.type === 'query' ? call.windowed : [];
   const feed =
@@ -143,7 +147,7 @@ async function serve(call: Call): Promise<void> {
 }
 
 /** Lets a thread run the call, and passes on what it reports. @throws DuckDbError */
-async function lendToThread(connection: Connection, call: Call, { abort, gate }: Running): Promise<void> {
+async function lendToThread(connection: Connection, call: RowJob['call'], { abort, gate }: Running): Promise<void> {
   const { signal } = abort;
   signal.throwIfAborted();
   const loan = connection.lend();

@@ -63,6 +63,7 @@ const signatures = {
   destroy_pending: ['void', [p]],
   result_error: ['str', [p]],
   rows_changed: [n, [p]],
+  value_varchar: [p, [p, n, n]],
   fetch_chunk: [p, [resultStruct]],
   destroy_result: ['void', [p]],
   column_count: [n, [p]],
