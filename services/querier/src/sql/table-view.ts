@@ -121,5 +121,6 @@ export function createView(view: TableView): string {
   const rows = `(${rowsSql(view)})${where}`;
   // DuckDB moves no condition past an OFFSET. Otherwise a user's cast could fail on a hidden row, and print its value.
   const fenced = view.restriction === undefined ? rows : `(SELECT * FROM ${rows} OFFSET 0)`;
-  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown} FROM ${fenced}`;
+  // The statement binds the view anyway. Binding it here too would take a fifth of a small query's time in DuckDB.
+  return `CREATE TEMP VIEW ${quoteIdentifier(name)} WITH (DEFER_BINDING) AS SELECT ${shown} FROM ${fenced}`;
 }

@@ -121,5 +121,5 @@ export function createBuiltinView(
   isUsed: (name: string) => boolean = () => true,
 ): string {
   const list = selectList(columns(stored).filter((shown) => isUsed(shown.name)));
-  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${list} FROM ${from}`;
+  return `CREATE TEMP VIEW ${quoteIdentifier(name)} WITH (DEFER_BINDING) AS SELECT ${list} FROM ${from}`;
 }
