@@ -57,6 +57,12 @@ function restOfGroup(tokens: readonly Token[], from: number): { end: number; bar
 const isRequired = ({ kind, repeat }: Token): boolean => kind === 'atom' && !/^(?:[*?]|\{0)/.test(repeat);
 const ascii = Array.from({ length: 128 }, (_, code) => String.fromCharCode(code));
 
+/** Whether a character matches both atoms. Two that match the same one beyond ASCII also match the same control character. */
+function overlap(a: Token, b: Token, flags: string): boolean {
+  const [own, other] = [new RegExp(a.source, flags), new RegExp(b.source, flags)];
+  return ascii.some((character) => own.test(character) && other.test(character));
+}
+
 /** How many lengths of a repetition can lead any further: `first` ends the match, and with `one` the others fail at once. */
 function choicesOf(tokens: readonly Token[], at: number, flags: string): 'first' | 'one' | 'many' {
   for (let i = at + 1; i < tokens.length; i++) {
@@ -67,19 +73,28 @@ function choicesOf(tokens: readonly Token[], at: number, flags: string): 'first'
       if (bars > 0 || tokens[end]!.repeat !== '') return 'many';
     } else if (next.kind === '$') return 'one';
     else if (next.kind !== ')') {
-      if (!isRequired(next)) return 'many';
-      const [own, other] = [new RegExp(tokens[at]!.source, flags), new RegExp(next.source, flags)];
-      return ascii.some((character) => own.test(character) && other.test(character)) ? 'many' : 'one';
+      return !isRequired(next) || overlap(tokens[at]!, next, flags) ? 'many' : 'one';
     }
   }
   return 'first';
 }
 
-/** The power of a text's length that bounds the time of a search. */
+/** Whether a repetition can't begin within a run of its characters, as `\d+` in ` \d+`. */
+function beginsRun(tokens: readonly Token[], at: number, flags: string): boolean {
+  const previous = tokens.slice(0, at).findLast(({ kind }) => kind !== '(');
+  return previous !== undefined && isRequired(previous) && !overlap(tokens[at]!, previous, flags);
+}
+
+/**
+ * The power of a text's length n that bounds the time of a search. At most n^`degree` attempts reach a token, and a
+ * repetition with one choice reads up to n characters for each. But if the attempts are spread, which means that at most
+ * n^(`degree` - 1) reach the same position, and each begins a run, then they read no character more often than that.
+ */
 function degreeOf(tokens: readonly Token[], flags: string): number {
   let paths = restOfGroup(tokens, 0).bars + 1;
   let degree = tokens[0]?.kind === '^' && paths === 1 ? 0 : 1;
-  let scans = false;
+  let isSpread = degree === 1;
+  let scanDegree = 0;
   for (const [i, { kind, repeat }] of tokens.entries()) {
     if (kind === '(') {
       const { end, bars } = restOfGroup(tokens, i + 1);
@@ -90,11 +105,12 @@ function degreeOf(tokens: readonly Token[], flags: string): number {
     } else if (kind === 'atom' && repeat[0] === '?') paths *= 2;
     else if (kind === 'atom' && repeat !== '') {
       const choices = /^\{\d+\}/.test(repeat) ? 'first' : choicesOf(tokens, i, flags);
-      if (choices === 'many') degree++;
-      scans ||= choices === 'one';
+      if (choices === 'many') [degree, isSpread] = [degree + 1, true];
+      else if (choices === 'one' && !(isSpread && beginsRun(tokens, i, flags)))
+        [scanDegree, isSpread] = [degree + 1, false];
     }
   }
-  return paths * tokens.length > stepsMax ? Infinity : degree + Number(scans);
+  return paths * tokens.length > stepsMax ? Infinity : Math.max(degree, scanDegree);
 }
 
 export interface NativePattern {
