@@ -6,22 +6,40 @@ import { quote } from './quote.ts';
 /** IPv6 addresses are numbered after all IPv4 addresses, so that no range has both kinds. */
 const firstIpv6 = 1n << 128n;
 
-const ipv4Number = (text: string): number => text.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+const [dot, zero] = [0x2e, 0x30];
 
-// `node:net` could check addresses, but browsers have to run the parser too.
-const ipv4 = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
+/** The number of an IPv4 address, or -1. `node:net` could check addresses, but browsers have to run the parser too. */
+function ipv4Of(text: string): number {
+  let address = 0;
+  let parts = 0;
+  let part = -1;
+  for (let at = 0; at <= text.length; at++) {
+    const code = at < text.length ? text.charCodeAt(at) : dot;
+    if (code === dot && part >= 0) {
+      address = 256 * address + part;
+      part = -1;
+      parts++;
+    } else {
+      // A leading zero is invalid.
+      if (code < zero || code > zero + 9 || part === 0) return -1;
+      part = 10 * Math.max(0, part) + code - zero;
+      if (part > 255) return -1;
+    }
+  }
+  return parts === 4 ? address : -1;
+}
 
 /** The hexadecimal digits of the groups on one side of `::`. An invalid group gives "?". */
 function digitsOf(groups: string, isLast: boolean): string {
   const digits = (group: string, i: number, all: string[]) => {
-    if (isLast && i === all.length - 1 && ipv4.test(group)) return ipv4Number(group).toString(16).padStart(8, '0');
+    if (isLast && i === all.length - 1 && ipv4Of(group) >= 0) return ipv4Of(group).toString(16).padStart(8, '0');
     return /^[\da-f]{1,4}$/i.test(group) ? group.padStart(4, '0') : '?';
   };
   return groups === '' ? '' : groups.split(':').map(digits).join('');
 }
 
 function addressOf(text: string): bigint | undefined {
-  if (ipv4.test(text)) return BigInt(ipv4Number(text));
+  if (ipv4Of(text) >= 0) return BigInt(ipv4Of(text));
   if (text.length > 45 || !text.includes(':')) return undefined;
   const sides = text.split('::').map((side, i, all) => digitsOf(side, i === all.length - 1));
   const [head = '', tail = ''] = sides;
@@ -66,12 +84,16 @@ export function compileIpRange(text: string): (text: string) => boolean {
       `ip: invalid pattern: ${quote(text)}; write an address, a range such as 10.0.0.1-10.0.0.9, or a network such as 10.0.0.0/8`,
     );
   const [first, last] = range;
-  const candidates = first < firstIpv6 ? ipv4Candidates : ipv6Candidates;
-  return (line) => {
+  if (first < firstIpv6) return finderIn(ipv4Candidates, ipv4Of, Number(first), Number(last));
+  return finderIn(ipv6Candidates, (found) => addressOf(found) ?? -1n, first, last);
+}
+
+function finderIn<T extends number | bigint>(candidates: RegExp, read: (found: string) => T, first: T, last: T) {
+  return (line: string): boolean => {
     candidates.lastIndex = 0;
     for (let found = candidates.exec(line); found; found = candidates.exec(line)) {
-      const address = addressOf(found[0]);
-      if (address !== undefined && address >= first && address <= last) return true;
+      const address = read(found[0]);
+      if (address >= first && address <= last) return true;
     }
     return false;
   };
