@@ -12,7 +12,7 @@ test.each([
   [String.raw`1(\d+)ms`, 1024],
   [String.raw`x?(\d+)ms`, 1024],
   [String.raw`(x|\d+ms)`, 1024],
-  [String.raw`(?i)K[a-z]+ `, 1024],
+  ['(?i)K[a-z]+ ', 1024],
   ['user.*failed', 1024],
   [String.raw`"(?P<method>[A-Z]+) (?P<path>\S+) HTTP.*" (?P<status>\d+) `, 1024],
   [String.raw`(\w+)=.* (\d+)ms`, 1024],
