@@ -127,7 +127,8 @@ function plainJson(value: unknown, extension: string | undefined, spend: Spend):
   return typeof value === 'bigint' ? String(value) : quoted(String(value));
 }
 
-const numberJson = (value: number): string => (Number.isFinite(value) ? String(value) : `"${value}"`);
+/** `String` gives the same text, but V8 caches it in the old generation, which only full collections free. */
+const numberJson = (value: number): string => (Number.isFinite(value) ? JSON.stringify(value) : `"${value}"`);
 
 const asKey = (json: string): string => (json.startsWith('"') ? json : quoted(json));
 
