@@ -37,20 +37,27 @@ export function decompressSnappy(input: Uint8Array, damaged: Damaged, scratch?: 
     const tag = input[at++]!;
     const kind = tag & 3;
     let length = (tag >> 2) + 1;
-    const distanceBytes = kind === farCopy ? 4 : kind;
-    const extra = kind === literal ? Math.max(0, length - shortLiteralMax) : distanceBytes;
-    if (at + extra > end) throw damaged('it ends within an element');
-    let number = 0;
-    for (let i = 0; i < extra; i++) number |= input[at++]! << (8 * i);
     if (kind === literal) {
-      if (extra > 0) length = number + 1;
-      if (number < 0 || length > end - at || length > size - written) throw damaged('a literal is too long');
+      if (length > shortLiteralMax) {
+        const lengthBytes = length - shortLiteralMax;
+        if (at + lengthBytes > end) throw damaged('it ends within an element');
+        length = 0;
+        for (let i = 0; i < lengthBytes; i++) length |= input[at++]! << (8 * i);
+        length = (length + 1) | 0;
+      }
+      if (length <= 0 || length > end - at || length > size - written) throw damaged('a literal is too long');
       if (length <= 4 * block && at + length + block <= end) copyBlocks(source, at, target, written, length);
       else output.set(input.subarray(at, at + length), written);
       at = (at + length) | 0;
     } else {
-      const distance = kind === nearCopy ? ((tag >> 5) << 8) | number : number;
-      if (kind === nearCopy) length = ((tag >> 2) & 7) + 4;
+      const next = (at + (kind === farCopy ? 4 : kind)) | 0;
+      if (next > end) throw damaged('it ends within an element');
+      let distance: number;
+      if (kind === nearCopy) {
+        distance = ((tag >> 5) << 8) | input[at]!;
+        length = ((tag >> 2) & 7) + 4;
+      } else distance = kind === copy ? source.getUint16(at, true) : source.getInt32(at, true);
+      at = next;
       if (distance <= 0 || distance > written || length > size - written) throw damaged('a copy is out of range');
       if (distance >= 4) copyBlocks(target, (written - distance) | 0, target, written, length);
       else for (let i = written; i < written + length; i++) output[i] = output[i - distance]!;
