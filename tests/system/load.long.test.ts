@@ -223,6 +223,20 @@ it.each(['csv', 'json', 'arrow', 'parquet'])(
   120_000,
 );
 
+it.each([
+  ['once if its rows fit into memory', 'kept', 0, ['checking']],
+  ['again if they do not', 'reread', memory.bytesMax / 4 - 1_000_000, ['checking', 'loading']],
+])('reads a Parquet file for a new table %s', async (_, table, othersBytes, expected) => {
+  const file = await exported('SELECT range AS n FROM range(200000)', 'parquet');
+  const steps = new Set<string>();
+  memory.waitingBytes = othersBytes;
+  const { rows } = await load(table, { 'numbers.parquet': file }, {}, ({ step }) => void steps.add(step));
+  const left = memory.waitingBytes;
+  memory.waitingBytes = 0;
+  expect([rows, [...steps], left]).toEqual([200_000, expected, othersBytes]);
+  expect(await sql(`SELECT count(*), count(DISTINCT n) FROM ${table}`)).toEqual([[200_000, 200_000]]);
+});
+
 it('exports Parquet beyond what it holds in memory', async () => {
   const bytes = await exported("SELECT range AS id, repeat('x', 700) AS text FROM range(100000)", 'parquet');
   await load('large', { 'large.parquet': bytes });

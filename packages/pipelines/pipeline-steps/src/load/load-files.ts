@@ -1,7 +1,6 @@
 // Loads files into a table: all rows, or none.
 import { createHash, randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { finished } from 'node:stream/promises';
 import { changeColumn, fitRows, MisfitError } from '@signaldb/fit-rows';
 import { storeColumns, userColumns } from '@signaldb/iceberg';
 import { noRows, PermanentError, sliceRows } from '@signaldb/pipeline';
@@ -65,13 +64,12 @@ export async function loadFiles(load: Load): Promise<LoadResult> {
   else if (files.length > 0) {
     // Without declared types and a key, finding the types has shown that all lines of text fit.
     const mayFail = options.columns !== undefined || key.length > 0 || !files.every(isText);
-    if (!existing && mayFail && !options.skipBadRows)
-      await finished(Readable.from(run.batches(table, 'checking')).resume());
+    const checked = !existing && mayFail && !options.skipBadRows ? await run.check(table) : undefined;
     if (!existing) await target.create(table);
     const fileIds = files.flatMap((file) => ids.get(file) ?? []);
     const isUnique = options.again || key.length > 0;
     const id = isUnique ? randomUUID() : createHash('sha256').update(fileIds.join()).digest('base64url').slice(0, 16);
-    await target.add({ id, files: fileIds }, run.batches(table, 'loading'));
+    await target.add({ id, files: fileIds }, checked ?? run.batches(table, 'loading'));
   }
   return {
     action: !existing ? 'created' : isReplaced ? 'replaced' : key.length > 0 ? 'upserted' : 'appended',
@@ -107,6 +105,7 @@ class LoadRun implements AsyncDisposable {
   readonly #load: Load;
   readonly #declared: readonly string[];
   readonly #bytes: number;
+  #keptBytes = 0;
 
   constructor(load: Load) {
     const { options } = load;
@@ -157,6 +156,19 @@ class LoadRun implements AsyncDisposable {
     return { schema, key: key.map((name) => fields.get(name.toLowerCase())!.name) };
   }
 
+  /** Reads all files, and throws if a row doesn't fit. Returns the rows if they fit into memory, to save reading them again. */
+  async check(table: TableColumns): Promise<AsyncIterable<RecordBatch> | undefined> {
+    const { files, memory } = this.#load;
+    // The titles of text files are reported while they are loaded.
+    let kept: RecordBatch[] | undefined = files.some(isText) ? undefined : [];
+    for await (const batch of this.batches(table, 'checking')) {
+      if (memory.waitingBytes + batch.data.byteLength > memory.bytesMax / 4) kept = undefined;
+      kept?.push(batch);
+      this.#keep(kept ? this.#keptBytes + batch.data.byteLength : 0);
+    }
+    return kept && Readable.from(kept);
+  }
+
   /** The rows of all files that fit the table. */
   async *batches({ schema, key }: TableColumns, step: LoadProgress['step']): AsyncGenerator<RecordBatch> {
     const { files, onProgress, onNote } = this.#load;
@@ -189,7 +201,13 @@ class LoadRun implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    this.#keep(0);
     return this.reader.close();
+  }
+
+  #keep(bytes: number): void {
+    this.#load.memory.waitingBytes += bytes - this.#keptBytes;
+    this.#keptBytes = bytes;
   }
 
   #reject(file: FilePart, bad: readonly BadLine[]): void {
