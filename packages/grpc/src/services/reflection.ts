@@ -40,7 +40,8 @@ type ReflectionMethod = MethodDefinition<Question, Uint8Array> & {
  * and others. Specification: https://github.com/grpc/grpc/blob/master/doc/server-reflection.md
  */
 export function reflectionServices(fileDescriptorSet: Uint8Array, serviceNames: () => readonly string[]) {
-  const index = new ReflectionIndex(fileDescriptorSet);
+  // Few servers are ever asked, so they start without it.
+  let index: ReflectionIndex | undefined;
   const definition = (path: string): { serverReflectionInfo: ReflectionMethod } => ({
     serverReflectionInfo: {
       path,
@@ -54,6 +55,7 @@ export function reflectionServices(fileDescriptorSet: Uint8Array, serviceNames: 
   });
   const implementation = {
     async *serverReflectionInfo(questions: AsyncIterable<Question>): AsyncGenerator<Uint8Array> {
+      index ??= new ReflectionIndex(fileDescriptorSet);
       for await (const question of questions) yield answer(question, index, serviceNames());
     },
   };

@@ -44,6 +44,8 @@ function currentPlatform(): string {
 }
 
 function runsOnGlibc(): boolean {
+  // The report would look up the names of open sockets.
+  Object.assign(process.report ?? {}, { excludeNetwork: true });
   const report = process.report?.getReport() as { header?: { glibcVersionRuntime?: string } } | undefined;
   return report?.header?.glibcVersionRuntime !== undefined;
 }
