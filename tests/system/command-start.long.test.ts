@@ -45,6 +45,7 @@ async function run(args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
 it.each([
   ['--version', [], 4, 0.01],
   ['sql', ['SELECT 42'], 5, 0.55],
+  ['queries', ['list'], 5, 0.6],
   ['status', [], 5, 1.3],
   ['tables', ['backup', `--backup-url=${join(dir, 'backup')}`], 6, 2],
   // The program of the server, with the packages that load native libraries.
@@ -63,3 +64,12 @@ it('checks the settings of other services only if a command is given their flags
   await expect(run([...sql, '--writer-delete-grace-ms', 'soon'])).rejects.toThrow('writer.deleteGraceMs: expected');
   await expect(run([...sql, '--writer-delete-grace', '5'])).rejects.toThrow('Did you mean "--writer-delete-grace-ms"?');
 });
+
+it.each(['drop', 'import', 'pipelines', 'queries', 'rules', 'tables'])(
+  'has all commands of %s in its program',
+  async (word) => {
+    const [own, whole] = await Promise.all([run([word, '--help']), run(['help', word])]);
+    expect(own.stdout).toBe(whole.stdout);
+    expect(own.stdout).toContain(`signaldb ${word} `);
+  },
+);

@@ -12,6 +12,15 @@ function programFor(args: readonly string[]): Promise<{ run(): Promise<void> }> 
     case 'traceql':
     case 'trace':
       return import('./programs/query.ts');
+    case 'dashboard':
+    case 'drop':
+    case 'pipelines':
+    case 'queries':
+    case 'tap':
+    case 'usage':
+      return import('./programs/api.ts');
+    case 'rules':
+      return import('./programs/rules.ts');
     case 'load':
       return import('./programs/load.ts');
     case 'status':

@@ -3,7 +3,6 @@ export { createWriter, type Writer } from './create-writer.ts';
 export { eraseCondition } from './maintenance/conditions/erase-condition.ts';
 export { type EraseProgress, eraseFromTable } from './maintenance/erasure/erase.ts';
 export { type EraseScope, type EraseSurvey, surveyForErasure } from './maintenance/erasure/erase-scope.ts';
-export { expiredSql } from './maintenance/retention/expired-sql.ts';
 export { maintainTables, type StepResult } from './maintenance/scheduling/manual.ts';
 export { type MaintenanceStep, maintenanceSteps } from './maintenance/scheduling/steps.ts';
 export { kindOf } from './retention-condition.ts';

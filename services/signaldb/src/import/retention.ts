@@ -1,6 +1,5 @@
 // Whether SignalDB would keep the rows of an import.
 import type { TableRetention } from '@signaldb/protocol/admin-actions';
-import { expiredSql } from '@signaldb/writer';
 import { durationText, numberText } from './progress.ts';
 import type { Server } from './server.ts';
 import { type Source, timeText, toNs, type Window } from './source.ts';
@@ -78,6 +77,7 @@ async function countExpiredIn(
   const { table, ageMsMax, defaultAgeMsMax, conditions = [] } = retention;
   const ages = [ageMsMax, defaultAgeMsMax, ...conditions.map((rule) => rule.ageMsMax)];
   if (!ages.some((ageMs) => ageMs !== undefined && window.startMs < nowMs - ageMs)) return 0;
+  const { expiredSql } = await import('@signaldb/writer/expired-sql');
   // The rows of each window may add columns.
   const columns = await querySql<{ column_name: string; column_type: string }>(target, `DESCRIBE ${table}`);
   const tests = expiredSql(retention, new Map(columns.map((column) => [column.column_name, column.column_type]))).map(
