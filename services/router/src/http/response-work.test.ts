@@ -26,10 +26,3 @@ it('makes the parts of a long body only as they are read, in slices of the sched
   expect(text).toBe('ab'.repeat(101));
   expect(new Set(tasks.slice(2))).toEqual(new Set([work.task]));
 });
-
-it('joins short parts of bytes, and sends long ones without a copy', async () => {
-  const parts = [[1], [2, 3, 4, 5], [6, 7, 8], [9, 10], [11], [12]].map((bytes) => Uint8Array.from(bytes));
-  const chunks: Buffer[] = await (work.body(parts, 3) as Readable).toArray();
-  expect(chunks.map((chunk) => [...chunk])).toEqual([[1], [2, 3, 4, 5], [6, 7, 8], [9, 10, 11], [12]]);
-  expect(chunks[1]!.buffer).toBe(parts[1]!.buffer);
-});

@@ -9,18 +9,12 @@ import type { HeldResults, Holder } from './held-results.ts';
 export type Parts = Iterable<string> | Iterable<Uint8Array>;
 type Chunk = string | Buffer;
 
-/** Joins parts to chunks of at least `lengthMin`, and returns the rest. Bytes of that length pass without a copy. */
+/** Joins parts to chunks. It returns the last one, which alone may be shorter than `lengthMin`. */
 function* chunksOf(parts: Parts, lengthMin: number): Generator<Chunk, Chunk> {
   let [text, bytes, length] = ['', [] as Uint8Array[], 0];
   for (const part of parts) {
     if (typeof part === 'string') text += part;
-    else if (part.length < lengthMin) bytes.push(part);
-    else {
-      if (length > 0) yield Buffer.concat(bytes);
-      yield Buffer.from(part.buffer, part.byteOffset, part.length);
-      [bytes, length] = [[], 0];
-      continue;
-    }
+    else bytes.push(part);
     length += part.length;
     if (length < lengthMin) continue;
     yield text || Buffer.concat(bytes);
