@@ -7,7 +7,6 @@ import {
   jsonRows,
   type PipelineSpec,
   problemAt,
-  readPipeline,
   StepError,
   sliceRows,
   unknown,
@@ -22,7 +21,7 @@ import type {
 import { orAborted, orAfter } from '@signaldb/runtime/async';
 import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { stepTypes } from '../steps/step-types.ts';
-import { changePipeline, newPipelineId, type Place, recordOf, specOf, withFile } from './changes.ts';
+import { changePipeline, newPipelineId, type Place, readSpec, recordOf, specOf, withFile } from './changes.ts';
 import { doubleCountProblems, type Start } from './double-counts.ts';
 import { type ManagedOptions, progressOf } from './managed-pipeline.ts';
 import { permissionProblems } from './own-pipelines.ts';
@@ -129,7 +128,7 @@ async function checkAndApply(
   const { tenant, yaml, baseDir, verb } = request;
   let spec: PipelineSpec;
   try {
-    spec = readPipeline(yaml, stepTypes, request.name || 'unnamed');
+    spec = readSpec({ name: request.name || 'unnamed', yaml });
   } catch (error) {
     if (error instanceof YamlFileError) return { problems: error.problems };
     throw error;

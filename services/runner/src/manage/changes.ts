@@ -22,16 +22,21 @@ export const newPipelineId = (): string => randomUUID().replaceAll('-', '').slic
 export const recordOf = async ({ controlPlane }: Pick<RunnerHost, 'controlPlane'>, { tenant, name }: Place) =>
   (await controlPlane.pipelines.list(tenant)).find((record) => record.name === name);
 
-/** Each request for a status needs the file, and parsing it takes longer than the rest. */
+/** A check, a start and each request for a status need the file, and parsing it takes longer than the rest. */
 const specs = new Cache<PipelineSpec>({ bytesMax: 2 << 20 });
 /** About how much memory a parsed file takes for each of its characters. */
 const bytesPerChar = 10;
 
+/** The result is shared. @throws YamlFileError */
+export function readSpec({ name, yaml }: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec {
+  const read = () => readPipeline(yaml, stepTypes, name);
+  return specs.memo(`${name}\n${yaml}`, read, () => bytesPerChar * yaml.length);
+}
+
 /** Undefined if the file can't be read, for example because a newer version has stored it. */
-export function specOf({ name, yaml }: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec | undefined {
+export function specOf(record: Pick<PipelineRecord, 'name' | 'yaml'>): PipelineSpec | undefined {
   try {
-    const read = () => readPipeline(yaml, stepTypes, name);
-    return specs.memo(`${name}\n${yaml}`, read, () => bytesPerChar * yaml.length);
+    return readSpec(record);
   } catch {
     return undefined;
   }

@@ -3,7 +3,6 @@ import {
   newRunState,
   type PipelineSpec,
   type RunState,
-  readPipeline,
   runPipeline,
   type SavedProgress,
   StepError,
@@ -18,7 +17,7 @@ import type { Descriptions, RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { Queries } from '../tables/query.ts';
 import { backfillOf, nextSlice } from './backfill.ts';
-import { type Place, recordOf } from './changes.ts';
+import { type Place, readSpec, recordOf } from './changes.ts';
 import { doubleCountProblems } from './double-counts.ts';
 import { type OwnPipeline, permissionProblems } from './own-pipelines.ts';
 import { rollupProblems } from './rollup-tables.ts';
@@ -138,7 +137,8 @@ export class ManagedPipeline {
     const backfill = backfillOf(record);
     const queries = new Queries(host, { tenant, signal });
     try {
-      const spec = readPipeline(yaml, stepTypes, name);
+      // The components of a run find each other by this object, so it is the run's own.
+      const spec = { ...readSpec(record) };
       // Trust comes from this runner's own files, and not from the state, which others can write.
       const trusted = own.find((one) => one.tenant === tenant && one.name === name && one.yaml === yaml);
       const [refusal] = trusted ? [] : permissionProblems(spec, host.config);

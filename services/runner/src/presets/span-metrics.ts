@@ -28,11 +28,15 @@ function histogram(name: string, seconds: string, bounds: readonly number[]): st
           FROM input WHERE ${seconds} IS NOT NULL GROUP BY ALL`;
 }
 
+/** A round's end cuts each batch. An earlier cut would only add queries and points. */
+const wholeBatches = 'performance: {batch_accumulation_timeout: 1m}';
+
 function step(id: string, input: string, ...selects: string[]): string {
   return `    - id: ${id}
       type: sql
       inputs: [${input}]
       config:
+        ${wholeBatches}
         query: |
           SELECT * EXCLUDE (slot) FROM (
           ${selects.join('\n          UNION ALL\n          ')})`;
@@ -89,6 +93,7 @@ spec:
       type: sql
       inputs: [settled-spans]
       config:
+        ${wholeBatches}
         bounds: start_time
         query: |
           WITH near AS (

@@ -224,13 +224,19 @@ export class Graph<Host> {
       await this.put(this.letters, { eventType: arrowBatchType, rows }, undefined);
   }
 
-  /** Resolves when every step has acknowledged all batches so far. */
+  /** Resolves when every step has acknowledged all batches so far. A step waits only for those that can send it rows. */
   async flush(): Promise<void> {
+    const flushed = new Map<string, Promise<void>>();
     for (const node of this.nodes) {
       if (node.step.role === 'source') continue;
-      await node.inbox.drain();
-      await this.call(node, () => (node.open as Processor).flush?.(this.emitOf(node)));
+      const senders = node === this.letters ? [...flushed.values()] : node.step.inputs.map((id) => flushed.get(id));
+      const flush = async () => {
+        await node.inbox.drain();
+        await this.call(node, () => (node.open as Processor).flush?.(this.emitOf(node)));
+      };
+      flushed.set(node.step.id, Promise.all(senders).then(flush));
     }
+    await Promise.all(flushed.values());
   }
 
   async close(): Promise<void> {

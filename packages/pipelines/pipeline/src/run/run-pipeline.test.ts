@@ -184,6 +184,23 @@ describe('runPipeline', () => {
     },
   );
 
+  it('gives a step the last rows of a round without waiting for the steps beside it', async () => {
+    const { promise: hasWritten, resolve } = Promise.withResolvers<void>();
+    const order: string[] = [];
+    await run({
+      source: () => counting(10, () => 10),
+      sink: (id) => ({
+        async write() {
+          if (id === 'a') await hasWritten;
+          order.push(id);
+          resolve();
+        },
+      }),
+      config: { performance: { batch_accumulation_timeout: '1m' } },
+    });
+    expect(order).toEqual(['b', 'a']);
+  });
+
   it('keeps the order of batches that are processed at once', async () => {
     let [running, runningMax] = [0, 0];
     const processor = (): Processor => ({
