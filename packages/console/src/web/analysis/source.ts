@@ -38,6 +38,16 @@ interface SeriesJson {
   readonly samples?: readonly { readonly timestampMs: string; readonly value?: number | string }[];
 }
 
+const concurrentMax = 4;
+
+/** Loads something for each item, a few at a time. */
+export async function inBatches<T, R>(items: readonly T[], load: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = [];
+  for (let i = 0; i < items.length; i += concurrentMax)
+    results.push(...(await Promise.all(items.slice(i, i + concurrentMax).map(load))));
+  return results;
+}
+
 export const labelsOf = (attributes: Attributes = []): Labels =>
   Object.fromEntries(attributes.map(({ key, value }) => [key, valueText(value)]));
 

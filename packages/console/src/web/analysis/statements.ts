@@ -8,7 +8,7 @@ import { maskStatement, statementPattern } from '../model/traces/statement.ts';
 import { type CallQueries, callQueries, fieldWith, spanFactOf } from './call-queries.ts';
 import { type Period, samplePeriod } from './samples.ts';
 import { serviceField } from './services.ts';
-import { activePeriod, findTraces, type Source, spanCounts, spanTotals, withManySeries } from './source.ts';
+import { activePeriod, findTraces, inBatches, type Source, spanCounts, spanTotals, withManySeries } from './source.ts';
 import { hasAttribute, sampleOfSpans, spansetsOf } from './span-scans.ts';
 
 export interface Statement {
@@ -206,10 +206,11 @@ export async function loadStatements(
   const listed = all.slice(0, order === 'p95' ? statementsMax : countMax);
   const wanted = new Map(listed.map(({ variants }) => [variants[0]!.key, variants[0]!.labels]));
   const spanSetsMax = Math.ceil(searchedCharsMax / (spanSetChars + 2 * textChars));
-  const requests = await loadCallsPerRequest(source, ofService, spans, wanted, spanSetsMax);
   const p95Of = p95Loader(source, spans);
-  const percentiles: number[] = [];
-  for (const { variants } of listed) percentiles.push(await p95Of(variants));
+  const [requests, percentiles] = await Promise.all([
+    loadCallsPerRequest(source, ofService, spans, wanted, spanSetsMax),
+    inBatches(listed, ({ variants }) => p95Of(variants)),
+  ]);
   const statements = listed.map(({ variants, totalSeconds }, i): Statement => {
     const { text, system, key } = variants[0]!;
     const own = variants.flatMap((variant) => variant.own);

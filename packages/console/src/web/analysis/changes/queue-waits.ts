@@ -7,25 +7,17 @@ import { quote } from '../../model/queries.ts';
 import { totalOf } from '../../model/series.ts';
 import { hexId, type OtlpTrace } from '../../model/traces/span-tree.ts';
 import { serviceField } from '../services.ts';
-import { findTraces, labelsOf, type Source } from '../source.ts';
+import { findTraces, inBatches, labelsOf, type Source } from '../source.ts';
 import { changeKinds } from './change-kinds.ts';
 import { endsOf, Measures, type Period, type Points, valuesOf } from './measures.ts';
 
 const [consumersMax, laggingMax, examplesMax, stepsMax] = [20, 3, 10, 24];
-const concurrentMax = 4;
 /** A shorter wait is no lag. */
 const lagSecondsMin = 1;
 
 interface Wait {
   readonly seconds: number;
   readonly queue: string;
-}
-
-async function inBatches<T, R>(items: readonly T[], load: (item: T) => Promise<R>): Promise<R[]> {
-  const results: R[] = [];
-  for (let i = 0; i < items.length; i += concurrentMax)
-    results.push(...(await Promise.all(items.slice(i, i + concurrentMax).map(load))));
-  return results;
 }
 
 /** When a span ended. Undefined if it wasn't stored. */
