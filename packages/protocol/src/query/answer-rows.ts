@@ -160,10 +160,11 @@ export function answerRows<C extends Readonly<Record<string, ColumnForm<unknown>
         if (column === null) throw new GrpcError(Status.INTERNAL, `invalid rows of a response: ${name} is missing`);
         return { key, form, column };
       });
-      return Array.from(
-        { length: batch.numRows },
-        (_, row) => Object.fromEntries(found.map(({ key, form, column }) => [key, form.read(column, row)])) as RowOf<C>,
-      );
+      return Array.from({ length: batch.numRows }, (_, row) => {
+        const values: Record<string, unknown> = {};
+        for (const { key, form, column } of found) values[key] = form.read(column, row);
+        return values as RowOf<C>;
+      });
     },
   };
 }

@@ -1,4 +1,6 @@
 import { bytesInBatch, type Column, gatherColumn, joinRows, type RowGroup, type RowRange } from '@signaldb/columns';
+import { hashBytes } from '@signaldb/hash';
+import { textOf } from '@signaldb/query-kit';
 import { taskOf } from '@signaldb/runtime/scheduler';
 import type { RecordBatch } from 'apache-arrow';
 import type { SpanGroup } from './run/span-group.ts';
@@ -145,11 +147,22 @@ function rowsWithAny(column: Column | undefined, texts: ReadonlySet<string>, row
   if (column?.values.kind !== 'text') return new Uint32Array(0);
   const { codes } = column;
   const { bytes, starts, ends } = column.values;
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-  return rows.filter(
-    (row) => codes[row] !== 0 && texts.has(buffer.toString('utf8', starts[codes[row]!], ends[codes[row]!])),
+  const view = viewOf(bytes);
+  const hashes = new Set(
+    Array.from(texts, (text) => viewOf(Buffer.from(text))).map((own) => hashOf(own, 0, own.byteLength)),
   );
+  const found: number[] = [];
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes[rows[i]!]!;
+    // Only the values with a wanted hash become strings.
+    if (code !== 0 && hashes.has(hashOf(view, starts[code]!, ends[code]!)) && texts.has(textOf(column.values, code)))
+      found.push(rows[i]!);
+  }
+  return Uint32Array.from(found);
 }
+
+const viewOf = ({ buffer, byteOffset, length }: Uint8Array): DataView => new DataView(buffer, byteOffset, length);
+const hashOf = (view: DataView, start: number, end: number): number => hashBytes(view, start, end - start, 0) >> 2;
 
 /** Rows of a trace by start time. Columns without a value in these rows are left out. */
 interface Part {

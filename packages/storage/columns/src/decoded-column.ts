@@ -88,12 +88,18 @@ export function sliceColumn(column: Column, from: number, to: number): Column {
   return kind === 'long' || kind === 'double' ? new SlicedColumn(column, from, to) : decodeSlice(column, from, to);
 }
 
+function shifted(offsets: Uint32Array, first: number): Uint32Array {
+  const own = new Uint32Array(offsets.length);
+  for (let i = 0; i < own.length; i++) own[i] = offsets[i]! - first;
+  return own;
+}
+
 function decodeSlice(column: Column, from: number, to: number): Column {
   let [start, end] = [from, to];
   const lists = column.lists.map((offsets) => {
     const own = offsets.subarray(start, end + 1);
     [start, end] = [own[0]!, own[own.length - 1]!];
-    return own.map((offset) => offset - start);
+    return shifted(own, start);
   });
   const codes = column.codes.subarray(start, end);
   return new DecodedColumn(

@@ -182,8 +182,13 @@ function* choose(trace: TraceSpans, spansMax: number, wantedId: string | undefin
   const last = byStart.reduce((a, b) => (b.offsetMs + b.durationMs > a.offsetMs + a.durationMs ? b : a));
   const kept = new Set<Node>();
   for (let node of [...shown, byStart[0], last]) for (; node && !kept.has(node); node = node.parent) kept.add(node);
-  const isSeen = new Uint8Array(idsEnd);
-  return { shown, kept: [...kept], total: byStart.length, hasRepeatedIds: ids.some((id) => isSeen[id]!++ > 0) };
+  return { shown, kept: [...kept], total: byStart.length, hasRepeatedIds: hasRepeats(ids, idsEnd) };
+}
+
+function hasRepeats(ids: Uint32Array, end: number): boolean {
+  const isSeen = new Uint8Array(end);
+  for (let span = 0; span < ids.length; span++) if (isSeen[ids[span]!]!++ > 0) return true;
+  return false;
 }
 
 /** `spanOf` returns the number of a kept span in `batches`. */

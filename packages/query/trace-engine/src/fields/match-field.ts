@@ -1,5 +1,5 @@
 import type { Column } from '@signaldb/columns';
-import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '@signaldb/query-kit';
+import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsIn, rowsOfElements } from '@signaldb/query-kit';
 import { type Field, scalarsOf } from '@signaldb/traceql';
 import { columnsOf } from '../spans/computed-columns.ts';
 import { valueOfJson } from '../spans/json-values.ts';
@@ -32,9 +32,9 @@ export function haveValue(spans: Spans, sources: readonly Source[]): Mask {
     .map((source) => {
       if (source.place !== 'list') return types.map((type) => matchSources(spans, [source], isOfType(type))).reduce(or);
       // Maps and empty arrays count too, although they can't be compared.
-      const [keys] = spans.columns(source.keys);
-      const elements = keys && elementsWithKey(keys, source.key);
-      return keys && elements ? rowsOfElements(keys, elements) : noRows(spans.rows);
+      const mask = noRows(spans.rows);
+      for (const row of entriesOf(spans, source)?.rows ?? []) mask[row] = 1;
+      return mask;
     })
     .reduce(or);
 }
@@ -73,24 +73,60 @@ function passesNull(meaning: Meaning, test: ValueTest): boolean {
 
 /** Tests values within lists of keys and values. Only the values of the requested key are read. */
 function matchList(spans: Spans, source: Source & { place: 'list' }, test: ValueTest): Mask | undefined {
-  const [keys] = spans.columns(source.keys);
   const [values] = spans.columns(source.values);
-  if (keys === undefined || values?.values.kind !== 'text') return undefined;
-  const elements = elementsWithKey(keys, source.key);
-  if (elements === undefined) return undefined;
+  if (values?.values.kind !== 'text') return undefined;
+  const entries = entriesOf(spans, source);
+  if (entries === undefined) return undefined;
+  const { elements, rows } = entries;
+  const mask = noRows(spans.rows);
   const passing = new Map<number, number>();
   const { codes, values: texts } = values;
   for (let i = 0; i < elements.length; i++) {
-    if (elements[i] === 0) continue;
-    const code = codes[i]!;
+    const code = codes[elements[i]!]!;
     let passes = passing.get(code);
     if (passes === undefined) {
       passes = scalarsOf(valueOfJson(texts, code)).some((value) => test.passes(value)) ? 1 : 0;
       passing.set(code, passes);
     }
-    elements[i] = passes;
+    mask[rows[i]!]! |= passes;
   }
-  return rowsOfElements(values, elements);
+  return mask;
+}
+
+/** The list elements with one key. Nobody may change the arrays. */
+interface Entries {
+  readonly mask: Mask;
+  /** The numbers of these elements, and the row of each. */
+  readonly elements: Uint32Array;
+  readonly rows: Uint32Array;
+}
+
+/** Undefined if no element has the key. It is cached, so that each further condition on the key reads only its values. */
+export function entriesOf(spans: Spans, source: Source & { place: 'list' }): Entries | undefined {
+  const [keys] = spans.columns(source.keys);
+  if (keys === undefined) return undefined;
+  return spans.derived(`entries of ${source.keys} ${source.key}`, () => {
+    const mask = elementsWithKey(keys, source.key);
+    if (mask === undefined) return { value: undefined, bytes: 0 };
+    // A slice of a column may have elements outside of its rows.
+    const [start, end] = keys.lists.reduce(([from, to], offsets) => [offsets[from]!, offsets[to]!] as const, [
+      0,
+      spans.rows,
+    ] as readonly [number, number]);
+    const elements = rowsIn(mask.fill(0, 0, start).fill(0, end));
+    const rows = keys.lists.reduceRight(itemsOfElements, elements);
+    return { value: { mask, elements, rows }, bytes: mask.byteLength + 2 * elements.byteLength };
+  });
+}
+
+/** For each of some ascending elements, the list that contains it. */
+function itemsOfElements(elements: Uint32Array, offsets: Uint32Array): Uint32Array {
+  const items = new Uint32Array(elements.length);
+  for (let i = 0, item = 0; i < elements.length; i++) {
+    while (offsets[item + 1]! <= elements[i]!) item++;
+    items[i] = item;
+  }
+  return items;
 }
 
 /** The list elements with a key; undefined if there are none. */

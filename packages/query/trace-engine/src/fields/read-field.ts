@@ -1,6 +1,6 @@
 import type { CodedRows, Column } from '@signaldb/columns';
 import { columnOf } from '@signaldb/columns';
-import { type Mask, maskOf, or, rowsOfElements, textOf } from '@signaldb/query-kit';
+import { type Mask, maskOf, or, textOf } from '@signaldb/query-kit';
 import {
   differentScalars,
   type Field,
@@ -18,7 +18,7 @@ import { valueOfJson } from '../spans/json-values.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { parentsOf } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
-import { elementsWithKey } from './match-field.ts';
+import { elementsWithKey, entriesOf, haveValue } from './match-field.ts';
 
 /** Returns the value of a field for a row. */
 export type FieldReader = (row: number) => Value;
@@ -99,8 +99,7 @@ function listReaders(
   source: Source & { place: 'list' },
   column = spans.columns(source.values)[0],
 ): readonly FieldReader[] {
-  const [keys] = spans.columns(source.keys);
-  const elements = keys && elementsWithKey(keys, source.key);
+  const elements = entriesOf(spans, source)?.mask;
   if (elements === undefined || column?.values.kind !== 'text') return [];
   const { codes, values } = column;
   return [
@@ -235,8 +234,7 @@ function listColumn(spans: Spans, source: Source & { place: 'list' }): readonly 
   if (keys === undefined || values?.values.kind !== 'text') return undefined;
   // Attributes of events and links may have several values.
   if (keys.lists.length > 1) {
-    const elements = elementsWithKey(keys, source.key);
-    return elements && [{ valueAt: () => undefined, exceptions: rowsOfElements(keys, elements) }];
+    return entriesOf(spans, source) && [{ valueAt: () => undefined, exceptions: haveValue(spans, [source]) }];
   }
   const texts = values.values;
   return spans.derived(`column of ${source.keys} ${source.key}`, () => {
