@@ -8,7 +8,7 @@ async function endedAfterTimeOut(hasStoodStill: boolean): Promise<number> {
   const { report } = new Responses({ saved: undefined, repeatMsMax: 60_000, now: () => 1 });
   const askedAgain = Promise.withResolvers<void>();
   let [calls, wokeMs] = [0, -Infinity];
-  async function* doAction() {
+  async function* doAction(): AsyncGenerator<Uint8Array, unknown, unknown> {
     if (++calls === 1) return yield watchResponses.result.encode(report);
     if (calls > 2) return await new Promise(() => askedAgain.resolve());
     if (hasStoodStill) wokeMs = performance.now() + 1;
