@@ -97,9 +97,8 @@ async function runFirst(connection: Connection, id: number, first: FirstRuns, si
     }
   }
   if (first.inspect === undefined) return;
-  const result = await connection.query(first.inspect, { stream: false, signal });
-  const rows = (await result.table()).toArray();
-  unsent.push({ type: 'inspected', id, rows: JSON.parse(JSON.stringify(rows)) });
+  const json = await connection.runShort(`SELECT to_json(list(found)) FROM (${first.inspect}) found`, { signal });
+  unsent.push({ type: 'inspected', id, rows: JSON.parse(json || '[]') });
 }
 
 async function writeRows(
