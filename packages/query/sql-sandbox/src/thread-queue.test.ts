@@ -39,6 +39,14 @@ it('has one further thread ready when a query comes during a slow one', async ()
   expect([second.name, starts.length]).toEqual(['second', 2]);
 });
 
+it('starts a thread at once for a query that finds the others busy for long, and none before', async () => {
+  await jest.advanceTimersByTimeAsync(200);
+  expect(starts).toHaveLength(1);
+  void queue.take(never);
+  await jest.advanceTimersByTimeAsync(1);
+  expect(starts).toHaveLength(2);
+});
+
 it('starts one thread at a time behind a long query, and lends whichever is free first', async () => {
   const waiting = Array.from({ length: 3 }, () => queue.take(never));
   await jest.runAllTimersAsync();

@@ -3,6 +3,8 @@ const keptMax = 2;
 const idleMs = 10_000;
 /** Most queries end within this time, and leave their thread to the next one. */
 const startAfterMs = 100;
+/** The same if no query waits. A process that has only short queries then keeps a single thread. */
+const spareAfterMs = 500;
 
 interface Waiter<T> {
   readonly resolve: (thread: T) => void;
@@ -19,6 +21,8 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
   readonly #idle: T[] = [];
   readonly #waiters = new Set<Waiter<T>>();
   #isStarting = false;
+  /** When the last idle thread was taken, or the newest one was started. */
+  #busySinceMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
   /** Starts the first thread. @param start resolves when a new thread can run a query */
@@ -30,13 +34,13 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
   /** Rejects with the signal's reason, or if a thread can't be started. */
   async take(signal: AbortSignal): Promise<T> {
     signal.throwIfAborted();
-    if (this.#idle.length === 1) this.#growLater();
+    if (this.#idle.length === 1) this.#growLater(performance.now());
     if (this.#idle.length > 0) return this.#idle.pop()!;
     const waiter = Promise.withResolvers<T>();
     const leave = () => this.#waiters.delete(waiter) && waiter.reject(signal.reason);
     signal.addEventListener('abort', leave);
     this.#waiters.add(waiter);
-    if (this.#timer === undefined) this.#growLater();
+    if (this.#waiters.size === 1) this.#growLater(this.#busySinceMs);
     return waiter.promise.finally(() => signal.removeEventListener('abort', leave));
   }
 
@@ -49,7 +53,6 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
 
   #keep(thread: T): void {
     clearTimeout(this.#timer);
-    this.#timer = undefined;
     if (this.#idle.push(thread) > keptMax) setTimeout(() => this.#trim(), idleMs).unref();
   }
 
@@ -59,22 +62,21 @@ export class ThreadQueue<T extends { terminate(): unknown }> {
     return waiter;
   }
 
-  #growLater(): void {
+  #growLater(busySinceMs: number): void {
+    this.#busySinceMs = busySinceMs;
+    const dueMs = busySinceMs + (this.#waiters.size > 0 ? startAfterMs : spareAfterMs);
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => {
-      this.#timer = undefined;
-      if (!this.#isStarting) void this.#grow();
-    }, startAfterMs);
+    this.#timer = setTimeout(() => this.#isStarting || this.#grow(), Math.max(0, dueMs - performance.now()));
   }
 
   async #grow(): Promise<void> {
     this.#isStarting = true;
     try {
       this.give(await this.#start());
-      if (this.#idle.length === 0) this.#growLater();
+      if (this.#idle.length === 0) this.#growLater(performance.now());
     } catch (error) {
       this.#nextWaiter()?.reject(error);
-      if (this.#waiters.size > 0) this.#growLater();
+      if (this.#waiters.size > 0) this.#growLater(performance.now());
     }
     this.#isStarting = false;
   }
