@@ -185,15 +185,13 @@ describe('runPipeline', () => {
   );
 
   it('gives a step the last rows of a round without waiting for the steps beside it', async () => {
-    const { promise: hasWritten, resolve } = Promise.withResolvers<void>();
     const order: string[] = [];
     await run({
       source: () => counting(10, () => 10),
       sink: (id) => ({
         async write() {
-          if (id === 'a') await hasWritten;
+          if (id === 'a') await nextTurn();
           order.push(id);
-          resolve();
         },
       }),
       config: { performance: { batch_accumulation_timeout: '1m' } },
