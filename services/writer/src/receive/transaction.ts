@@ -70,8 +70,8 @@ function rowsInRange(
   const field = columnByName(currentSchema(metadata), column);
   if (!field || !['timestamp', 'timestamptz', 'date'].includes(String(field.type)))
     throw new GrpcError(Status.INVALID_ARGUMENT, `the column "${column}" is neither a timestamp nor a date`);
-  const where = `epoch_ms(${quoteIdentifier(field.name)}) BETWEEN ${fromMs} AND ${toMs - 1}`;
   const [min, max] = [BigInt(fromMs) * 1000n, BigInt(toMs) * 1000n - 1n];
+  const where = `epoch_us(${quoteIdentifier(field.name)}) BETWEEN ${min} AND ${max}`;
   return { where, ranges: field.type === 'date' ? [] : [{ column: field.name, min, max }] };
 }
 
