@@ -194,8 +194,6 @@ class TableSource implements Source {
     if (query === undefined) return false;
     const take = aggregation?.add ?? ((rows: RecordBatch) => emit({ eventType: arrowBatchType, rows }));
     const batches = this.#queries.rowsIfComplete({ sql: withInput(query, input), part });
-    const counting = this.#queries.all({ sql: withInput('SELECT count(*) FROM input', input), part });
-    counting.catch(() => {}); // It is awaited only if the other query succeeds.
     try {
       let next = await batches.next().catch((error: unknown) => {
         if (!isQueryFault(error) && !isTooLarge(error)) throw error;
@@ -205,7 +203,8 @@ class TableSource implements Source {
     } finally {
       await batches.return(undefined);
     }
-    count(Number((await counting).batches[0]!.getChildAt(0)!.get(0)));
+    const counted = await this.#queries.all({ sql: withInput('SELECT count(*) FROM input', input), part });
+    count(Number(counted.batches[0]!.getChildAt(0)!.get(0)));
     return true;
   }
 
