@@ -7,6 +7,8 @@ import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { Table, Utf8, vectorFromArray } from 'apache-arrow';
 import { type Cluster, startCluster } from './cluster.ts';
+import { pipelineClient, pipelineFile } from './pipeline-client.ts';
+import { until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-nanoseconds-'));
 let cluster: Cluster;
@@ -54,6 +56,35 @@ it.each([
   const expected = await from('coarse');
   expect(expected).toHaveLength(4);
   expect(await from('fine')).toEqual(expected);
+});
+
+it('is truncated where the query makes it, also in the bounds of a signal’s times', async () => {
+  const span = { traceId: '1'.repeat(32), spanId: '1'.repeat(16), startTimeUnixNano: `${Date.now()}000000` };
+  const body = JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans: [span] }] }] });
+  const headers = { 'content-type': 'application/json' };
+  await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/traces`, { method: 'POST', headers, body });
+  const timeMs = span.startTimeUnixNano.slice(0, -6);
+  const dayEnd = `TIMESTAMP_NS '${new Date(Number(timeMs)).toISOString().slice(0, 10)} 23:59:59.999999999'`;
+  const query = `SELECT epoch_ms(make_timestamp_ns(start_time)) FROM traces
+    WHERE start_time >= to_ns(date_trunc('day', ${dayEnd}))`;
+  expect(await rowsOf(query)).toEqual([timeMs]);
+  expect(await rowsOf("SELECT date_trunc('day', TIMESTAMP_NS 'infinity')::VARCHAR")).toEqual(['infinity']);
+});
+
+it('is truncated in the batches of a pipeline’s step', async () => {
+  // The first step runs on the table itself, and the second one on its result.
+  const step = (id: string, input: string, query: string) => ({ id, type: 'sql', inputs: [input], config: { query } });
+  const spec = {
+    sources: [{ id: 'rows', type: 'table', config: { table: 'fine', from: 'beginning' } }],
+    processors: [
+      step('first', 'rows', 'SELECT t FROM input WHERE id = 0'),
+      step('second', 'first', 'SELECT t::DATE AS day, year(t) AS year, epoch_ms(t) AS ms FROM input'),
+    ],
+    sinks: [{ id: 'out', type: 'table', inputs: ['second'], config: { table: 'copied' } }],
+  };
+  await pipelineClient(`http://127.0.0.1:${cluster.ports.routerHttp}`).start('days', pipelineFile('days', spec));
+  const copied = () => rowsOf('FROM copied').catch(() => []);
+  expect(await until(copied, (rows) => rows.length > 0)).toEqual(['2000-12-31,2000,978307200000']);
 });
 
 it('takes parameters and NULL beside it', async () => {

@@ -148,7 +148,7 @@ async function* answer(
       yield* sql
         .restrictedTo(selectorsIn(ticket, ticket.tenant))
         .query(ticket, run.outcome, run.signal, () => execution.admit());
-    else if (ticket.kind === 'step') yield* sql.step(ticket, ticket.tables, run.outcome, run.signal);
+    else if (ticket.kind === 'step') yield* sql.step(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {

@@ -1,16 +1,17 @@
 import { nodesOf } from '@signaldb/duckdb/syntax';
 import type { SessionStep } from '@signaldb/sql-sandbox';
-import { signalTableOf } from '@signaldb/tables';
 import { withAbsentAttributes } from './absent-attributes.ts';
 import { createFunctions } from './builtins/builtins.ts';
 import { createClock } from './builtins/clock.ts';
 import { createPlaceFunctions } from './builtins/current-place.ts';
+import { namesNanoseconds } from './builtins/nanosecond-functions.ts';
 import { createBuiltinView } from './builtins/views.ts';
 import { createSchemaView } from './metadata/information-schema.ts';
 import type { ListedTable } from './metadata/table-list.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { createCheckedView } from './statement/checked-view.ts';
 import { createDescribedView, createView, shownOf, type TableView } from './table-view.ts';
+import { nanosecondColumns } from './times/date-casts.ts';
 
 /** SQL that creates everything that a statement names in its session. */
 export function sessionSql(
@@ -21,6 +22,9 @@ export function sessionSql(
   const views = statement.ruleTimeMs === undefined ? tables : withAbsentAttributes(statement, tables);
   const texts = [statement, ...statement.storedViews.map(({ query }) => query)].map(({ sql }) => sql);
   const byName = new Map<string, TableView>(views.map((view) => [view.name, view]));
+  const hasNanoseconds =
+    texts.some(namesNanoseconds) ||
+    [...(statement.nanosecondInputs ?? []), ...views.flatMap(nanosecondColumns)].length > 0;
   return [
     ...(describesOnly(statement) ? views.flatMap(createDescribedView) : views.map(createView)),
     ...statement.views.flatMap((view) => {
@@ -28,15 +32,12 @@ export function sessionSql(
       return table === undefined ? [] : [createBuiltinView(view, shownOf(table), table.read?.isUsed)];
     }),
     ...createClock(statement.ruleTimeMs ?? statement.nowMs),
-    ...createFunctions(statement.functions, views.some(hasNanoseconds)),
+    ...createFunctions(statement.functions, hasNanoseconds),
     ...createPlaceFunctions(texts, information.tenant),
     ...statement.schemaViews.map((view) => createSchemaView(view, information.tenant, information.tables)),
     ...statement.storedViews.map(createCheckedView),
   ];
 }
-
-const hasNanoseconds = (view: TableView): boolean =>
-  signalTableOf(view.name) === undefined && shownOf(view).some(({ type }) => type.includes('TIMESTAMP_NS'));
 
 /** Adds the windowed tables to the SQL of a session, for a statement that runs. */
 export const withWindows = (sql: readonly string[], tables: readonly TableView[]): SessionStep[] => [

@@ -2,7 +2,7 @@ import type { Parameter } from '@signaldb/duckdb';
 import { type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
-import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TicketOf } from '@signaldb/protocol';
+import type { PlanRequest, StatementPlan, TableDescription, TicketOf } from '@signaldb/protocol';
 import { policyOf } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import { disposable } from '@signaldb/runtime/async';
@@ -17,6 +17,7 @@ import { factsFor, functionFacts } from './bounds/constants.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';
+import type { ReceivedStep } from './receive-step.ts';
 import { wantedFiles } from './scan/wanted-files.ts';
 import { announcementOf, announcementText } from './schemas/announcement.ts';
 import { describesOnly, sessionSql, withWindows } from './session.ts';
@@ -97,12 +98,11 @@ export class SqlService {
 
   /** Runs the query of a pipeline's step, over its batches or a part of a table. It may read other tables too. */
   async *step(
-    { tenant, sql, part }: StepQuery,
-    tables: NonNullable<FirstRuns['tables']>,
+    { tenant, sql, part, tables, nanosecondInputs }: ReceivedStep,
     outcome: Outcome,
     signal: AbortSignal,
   ): AsyncGenerator<FlightMessage> {
-    const ticket = { tenant, sql, inputs: tables.map(({ name }) => name) };
+    const ticket = { tenant, sql, inputs: tables.map(({ name }) => name), nanosecondInputs };
     yield* this.#streamed(ticket, outcome, signal, (query) => this.#start({ ...query, part }, { tables, runs: [] }));
   }
 

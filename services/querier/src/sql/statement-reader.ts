@@ -28,7 +28,7 @@ export interface StatementReaderOptions {
   readonly sessions: Pick<StatementTables, 'described' | 'describedSql'>;
 }
 
-export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs' | 'rowsUntilMs'> {
+export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs' | 'rowsUntilMs' | 'nanosecondInputs'> {
   /** The view that the statement is the query of. It can't read itself. */
   readonly view?: string | undefined;
   /** Its views have the queries that they had then. */
@@ -67,7 +67,7 @@ export class StatementReader {
     sandbox: Sandbox,
     tenant: string,
     sql: string,
-    { view, announcement, inputs = [], ruleTimeMs, rowsUntilMs }: QueryPlace = {},
+    { view, announcement, inputs = [], ruleTimeMs, rowsUntilMs, nanosecondInputs }: QueryPlace = {},
   ): Promise<CheckedStatement> {
     this.#checkText(sql);
     const { tables, views, config, sessions } = this.#options;
@@ -86,7 +86,7 @@ export class StatementReader {
       editsOf: async (query) => {
         if (ruleTimeMs !== undefined) checkClockCalls(query);
         const firstValid: FirstValid = (texts) => this.#firstValid(sandbox, tenant, { ...query, ruleTimeMs }, texts);
-        const own = { ...query, tables: query.tables.filter(isOwn) };
+        const own = { ...query, tables: query.tables.filter(isOwn), nanosecondInputs };
         const casts = await dateCastEdits(own, async () => (await sessions.described(tenant, own)).views);
         return [...offsetEdits(query), ...casts, ...(await agoEdits(query, firstValid))];
       },
@@ -96,7 +96,7 @@ export class StatementReader {
     if (this.#options.policy) checkFilterable(checked);
     // Rounded up, so that it lies after all acknowledged rows.
     const clock = countsRangeOfTime(checked) && { nowMs: Date.now() + 1 };
-    return { ...checked, ...clock, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs };
+    return { ...checked, ...clock, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs, nanosecondInputs };
   }
 
   /** The first of several texts for a query that DuckDB can plan. */

@@ -13,8 +13,9 @@ import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import { signalTableOf } from '@signaldb/tables';
 import { rowsOfResult } from '../../duckdb/rows.ts';
-import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
+import { createFunctions } from '../builtins/builtins.ts';
 import { createClock } from '../builtins/clock.ts';
+import { namesNanoseconds } from '../builtins/nanosecond-functions.ts';
 import { type FunctionFacts, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
 import type { RowCondition, RowConditions } from './row-conditions.ts';
 
@@ -217,9 +218,10 @@ async function calculate(
   // A statement needs a value for each of its parameters, so it has to mention all of them.
   const all = params.map((_, i) => `$${i + 1} IS NULL`);
   const functions = expressions.flatMap(({ node }) =>
-    [...nodesOf(node)].flatMap(({ function_name: name }) => (name && scalarFunctionOf(name) ? [name] : [])),
+    [...nodesOf(node)].flatMap(({ function_name: name }) => (name ? [name] : [])),
   );
   const select = [...columns, ...all].map((sql, i) => `${sql} AS c${i}`).join(', ');
-  const found = await row([...createClock(nowMs), ...createFunctions(functions)], `SELECT ${select}`, params);
+  const setup = [...createClock(nowMs), ...createFunctions(functions, namesNanoseconds(select))];
+  const found = await row(setup, `SELECT ${select}`, params);
   return expressions.map((_, i) => found(`c${i}`));
 }

@@ -15,12 +15,12 @@ export const builtinViewOf = (name: string): BuiltinView | undefined => views.ge
 /**
  * SQL that creates SignalDB's own functions in a session, including those that they call. Names of other functions are
  * ignored.
- * @param hasNanoseconds whether a table of the session has a TIMESTAMP_NS
+ * @param hasNanoseconds whether the session may have values of the type TIMESTAMP_NS
  */
 export function createFunctions(names: Iterable<string>, hasNanoseconds = false): string[] {
   const made = new Map<string, string>();
   const make = (name: string): void => {
-    const scalar = (hasNanoseconds ? forNanoseconds.get(name) : undefined) ?? scalarFunctionOf(name);
+    const scalar = (hasNanoseconds ? forNanoseconds.get(name.toLowerCase()) : undefined) ?? scalarFunctionOf(name);
     const ofTable = tableFunctionOf(name);
     const found = scalar ?? ofTable;
     if (found === undefined || made.has(found.name)) return;

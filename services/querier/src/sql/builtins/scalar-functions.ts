@@ -66,6 +66,8 @@ export const bucketFunctions = (ofMoment: OfMoment): ScalarFunction[] => [
 
 /** The name that calls of `ago` get if they mean DuckDB's function: see `times/ago-calls.ts`. */
 export const timestampAgo = 'ag_';
+/** The name that casts of a TIMESTAMP_NS column to DATE get: see `times/date-casts.ts`. */
+export const dateOfNanoseconds = 'ymd';
 const beforeNow = 'now() - CAST(width AS INTERVAL)';
 
 /** Converts the value of an attribute from OTLP's JSON to plain text. */
@@ -76,6 +78,7 @@ export const scalarFunctions: readonly ScalarFunction[] = [
   { name: 'from_ns', overloads: [`(ns) AS ${fromNs('CAST(ns AS BIGINT)')}`] },
   { name: 'ago', overloads: [`(width) AS to_ns(${beforeNow})`], calls: ['to_ns'], isOfNow: true },
   { name: timestampAgo, overloads: [`(width) AS ${beforeNow}`], isOfNow: true },
+  { name: dateOfNanoseconds, overloads: ['(moment) AS CAST(moment AS DATE)'] },
   ...bucketFunctions((expression) => expression('moment')),
   { name: 'attribute_text', overloads: [`(json VARCHAR) AS ${plainText}`] },
   {

@@ -35,6 +35,8 @@ export interface CheckedStatement {
   readonly rowsUntilMs?: number | undefined;
   /** The Unix time at which the clock of another query is stopped, so that its bounds of time are exact. */
   readonly nowMs?: number;
+  /** The TIMESTAMP_NS columns of the batches that come with a pipeline's query. */
+  readonly nanosecondInputs?: readonly string[] | undefined;
 }
 
 export type TableMeaning =

@@ -2,20 +2,27 @@
 // column becomes a call, which is never longer.
 import { isNode, nodesOf, offsetOf, type TextEdit, type TreeNode } from '@signaldb/duckdb/syntax';
 import { signalTableOf } from '@signaldb/tables';
-import { dateOfNanoseconds } from '../builtins/nanosecond-functions.ts';
+import { namesNanoseconds } from '../builtins/nanosecond-functions.ts';
+import { dateOfNanoseconds } from '../builtins/scalar-functions.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { shownOf, type TableView } from '../table-view.ts';
+
+/** The columns of a table that have a TIMESTAMP_NS. No signal has any. */
+export const nanosecondColumns = (view: TableView): string[] =>
+  signalTableOf(view.name) ? [] : shownOf(view).flatMap(({ name, type }) => (namesNanoseconds(type) ? [name] : []));
 
 /** The edits that make a statement's casts of TIMESTAMP_NS columns to DATE truncate. */
 export async function dateCastEdits(
   statement: CheckedStatement,
   describe: () => Promise<readonly TableView[]>,
 ): Promise<TextEdit[]> {
-  if (statement.tables.every((name) => signalTableOf(name) !== undefined)) return [];
+  const { tables, nanosecondInputs = [] } = statement;
+  const readsOwnTable = tables.some((name) => signalTableOf(name) === undefined);
+  if (!readsOwnTable && nanosecondInputs.length === 0) return [];
   const casts = [...nodesOf(statement.tree)].filter(isColumnAsDate);
   if (casts.length === 0) return [];
-  const columns = (await describe()).flatMap(shownOf).filter(({ type }) => type.includes('TIMESTAMP_NS'));
-  const names = new Set(columns.map(({ name }) => name.toLowerCase()));
+  const columns = readsOwnTable ? (await describe()).flatMap(nanosecondColumns) : [];
+  const names = new Set([...columns, ...nanosecondInputs].map((name) => name.toLowerCase()));
   const bytes = Buffer.from(statement.sql);
   return casts.flatMap((cast) => {
     const column = cast.child as TreeNode;
