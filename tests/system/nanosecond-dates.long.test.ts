@@ -72,12 +72,19 @@ it('is truncated where the query makes it, also in the bounds of a signal’s ti
 });
 
 it('is truncated in the batches of a pipeline’s step', async () => {
+  await sql('CREATE TABLE appended AS FROM fine');
   // The first step runs on the table itself, and the second one on its result.
   const step = (id: string, input: string, query: string) => ({ id, type: 'sql', inputs: [input], config: { query } });
   const spec = {
-    sources: [{ id: 'rows', type: 'table', config: { table: 'fine', from: 'beginning' } }],
+    sources: [{ id: 'rows', type: 'table', config: { table: 'appended', from: 'beginning' } }],
     processors: [
-      step('first', 'rows', 'SELECT t FROM input WHERE id = 0'),
+      step('first', 'rows', "SELECT t, t AT TIME ZONE 'UTC' AS zoned FROM input WHERE id = 0"),
+      {
+        id: 'count',
+        type: 'rollup',
+        inputs: ['first'],
+        config: { table: 'daily', time: 'zoned', every: '1d', aggregates: { n: 'count(*)' } },
+      },
       step('second', 'first', 'SELECT t::DATE AS day, year(t) AS year, epoch_ms(t) AS ms FROM input'),
     ],
     sinks: [{ id: 'out', type: 'table', inputs: ['second'], config: { table: 'copied' } }],
@@ -85,6 +92,8 @@ it('is truncated in the batches of a pipeline’s step', async () => {
   await pipelineClient(`http://127.0.0.1:${cluster.ports.routerHttp}`).start('days', pipelineFile('days', spec));
   const copied = () => rowsOf('FROM copied').catch(() => []);
   expect(await until(copied, (rows) => rows.length > 0)).toEqual(['2000-12-31,2000,978307200000']);
+  const windows = () => rowsOf('SELECT window_start::DATE FROM daily').catch(() => []);
+  expect(await until(windows, (rows) => rows.length > 0)).toEqual(['2000-12-31']);
 });
 
 it('takes parameters and NULL beside it', async () => {

@@ -62,7 +62,9 @@ export async function planBackfill(
   let hasEarlier = false;
   for (const { from, column, type } of sources) {
     const time = quoteIdentifier(column);
-    const ms = (value: string): string => (type === 'BIGINT' ? `${value} // 1000000` : `epoch_us(${value}) // 1000`);
+    const cast = type.endsWith('_NS') ? '::TIMESTAMP_NS' : '';
+    const ms = (value: string): string =>
+      type === 'BIGINT' ? `${value} // 1000000` : `epoch_us(${value}${cast}) // 1000`;
     const sql = `SELECT count(*), ${ms(`min(${time})`)} AS first, ${ms(`max(${time})`)} AS last FROM ${from} WHERE ${inRangeSql(column, type, whole)}`;
     const [count = 0, firstMs = 0, lastMs = 0] = (await queries.all({ sql })).batches[0]!.get(0)!.toArray().map(Number);
     if (count > 0)

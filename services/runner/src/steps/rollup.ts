@@ -18,7 +18,7 @@ import {
   type StepSpec,
   stepsBelow,
 } from '@signaldb/pipeline';
-import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
+import { DataType, type RecordBatch, type Schema, TimeUnit } from 'apache-arrow';
 import { z } from 'zod';
 import type { RunnerHost } from '../host.ts';
 import { OpeningQueries, Queries } from '../tables/query.ts';
@@ -234,9 +234,11 @@ class Rollup implements Processor {
       throw new PermanentError(
         `config.time names a column of the type ${timeType}. Name a timestamp, or an integer of nanoseconds since 1970`,
       );
+    // `epoch_us` doesn't take nanoseconds with a time zone.
+    const cast = DataType.isTimestamp(timeType) && timeType.unit === TimeUnit.NANOSECOND ? '::TIMESTAMP_NS' : '';
     const us = DataType.isInt(timeType)
       ? `(${required(time)}::BIGINT // 1000)`
-      : `coalesce(epoch_us(${required(time)}), error(${quoteLiteral(`${time} is infinite`)}))`;
+      : `coalesce(epoch_us(${required(time)}${cast}), error(${quoteLiteral(`${time} is infinite`)}))`;
     if (zone !== undefined && DataType.isDate(timeType))
       throw new PermanentError(
         'config.time names a date, which is the same in every time zone. Remove config.time_zone',

@@ -178,6 +178,7 @@ describe('moments', () => {
     ["to_ns(TIMESTAMPTZ '2026-01-01 01:00:00+01')", epochNs],
     ["to_ns(TIMESTAMP_NS '2026-01-01 00:00:00.000000001')", epochNs + 1n],
     ["to_ns('2026-01-01 02:00:00.000000001+02'::TIMESTAMPTZ_NS)", epochNs + 1n],
+    ["to_ns(TIMESTAMP_NS 'infinity')", 2n ** 63n - 1n],
     [`to_ns(${epochNs})`, epochNs],
     [`from_ns(${epochNs + 1500n})::VARCHAR`, '2026-01-01 00:00:00.000001'],
     [`typeof(from_ns(${epochNs}))`, 'TIMESTAMP'],

@@ -44,5 +44,6 @@ export const nanosecondFunctions: readonly ScalarFunction[] = [
   ...ofOneMoment.map((name) => hiding(name, [], 'moment')),
   ...['date_trunc', 'datetrunc'].map((name) => hiding(name, ['part'], 'moment')),
   ...['date_diff', 'datediff', 'date_sub', 'datesub'].map((name) => hiding(name, ['part'], 'earlier', 'later')),
-  ...bucketFunctions((expression) => truncating(expression, 'moment')),
+  // The moment keeps its type, because that decides what a third argument means.
+  ...bucketFunctions(truncating((moment) => moment, 'moment')),
 ];

@@ -22,7 +22,8 @@ const textNanos = String.raw`CAST(rpad(regexp_extract(CAST(moment AS VARCHAR), '
  */
 const toNs = `CASE
   WHEN typeof(moment) SIMILAR TO '.*INT|U?INTEGER|DOUBLE|DECIMAL.*' THEN CAST(moment AS BIGINT)
-  WHEN typeof(moment) IN ('TIMESTAMP_NS', 'TIMESTAMPTZ_NS') THEN epoch_ns(CAST(moment AS TIMESTAMP_NS))
+  WHEN typeof(moment) IN ('TIMESTAMP_NS', 'TIMESTAMPTZ_NS') AND isfinite(CAST(moment AS TIMESTAMP_NS))
+    THEN epoch_ns(CAST(moment AS TIMESTAMP_NS))
   WHEN ${zoned('moment')} >= TIMESTAMPTZ '2262-04-11 23:47:16.854775+00' THEN 9223372036854775807
   WHEN ${zoned('moment')} <= TIMESTAMPTZ '1677-09-21 00:12:43.145224+00' THEN -9223372036854775807
   ELSE epoch_us(${zoned('moment')}) * 1000 + CASE WHEN typeof(moment) = 'VARCHAR' THEN ${textNanos} ELSE 0 END END`;
@@ -36,13 +37,10 @@ const ownMoments: readonly (readonly [type: string, timestamp: string])[] = [
   ['VARCHAR', `CAST(${zoned('moment')} AS TIMESTAMP)`],
 ];
 
-/** Applies an expression to the parameter `moment`. */
-type OfMoment = (expression: (moment: string) => string) => string;
-
 /** A macro hides all forms of DuckDB's function, so the overloads without types pass their arguments on to it. */
-const bucketOverloads = (ofMoment: OfMoment): string[] => [
-  `(width, moment) AS ${ofMoment(bucket)}`,
-  `(width, moment, origin) AS ${ofMoment((moment) => bucket(moment, 'origin'))}`,
+const bucketOverloads = (passed: string): string[] => [
+  `(width, moment) AS ${bucket(passed)}`,
+  `(width, moment, origin) AS ${bucket(passed, 'origin')}`,
   ...ownMoments.flatMap(([type, timestamp]) => [
     `(width, moment ${type}) AS ${bucket(timestamp)}`,
     `(width, moment ${type}, origin) AS ${bucket(timestamp, 'origin')}`,
@@ -54,14 +52,15 @@ const bucketOverloads = (ofMoment: OfMoment): string[] => [
 const utcOrigin = `CAST(${zoned('origin')} AS TIMESTAMP)`;
 
 /** Grafana expands `$__dateBin` and `$__timeGroup` to this function of PostgreSQL and InfluxDB. */
-const binOverloads = (ofMoment: OfMoment): string[] => [
-  `(width, moment, origin) AS ${ofMoment((moment) => bucket(moment, utcOrigin))}`,
+const binOverloads = (passed: string): string[] => [
+  `(width, moment, origin) AS ${bucket(passed, utcOrigin)}`,
   ...ownMoments.map(([type, timestamp]) => `(width, moment ${type}, origin) AS ${bucket(timestamp, utcOrigin)}`),
 ];
 
-export const bucketFunctions = (ofMoment: OfMoment): ScalarFunction[] => [
-  { name: 'time_bucket', overloads: bucketOverloads(ofMoment) },
-  { name: 'date_bin', overloads: binOverloads(ofMoment) },
+/** @param passed what DuckDB's function gets for a `moment` of its own types */
+export const bucketFunctions = (passed: string): ScalarFunction[] => [
+  { name: 'time_bucket', overloads: bucketOverloads(passed) },
+  { name: 'date_bin', overloads: binOverloads(passed) },
 ];
 
 /** The name that calls of `ago` get if they mean DuckDB's function: see `times/ago-calls.ts`. */
@@ -79,7 +78,7 @@ export const scalarFunctions: readonly ScalarFunction[] = [
   { name: 'ago', overloads: [`(width) AS to_ns(${beforeNow})`], calls: ['to_ns'], isOfNow: true },
   { name: timestampAgo, overloads: [`(width) AS ${beforeNow}`], isOfNow: true },
   { name: dateOfNanoseconds, overloads: ['(moment) AS CAST(moment AS DATE)'] },
-  ...bucketFunctions((expression) => expression('moment')),
+  ...bucketFunctions('moment'),
   { name: 'attribute_text', overloads: [`(json VARCHAR) AS ${plainText}`] },
   {
     name: 'attribute',
