@@ -26,7 +26,7 @@ const quickTestFlags = [
   '--expose-gc',
 ];
 
-const longCommands = ['server', 'run', 'import', 'load', 'maintain'];
+const longCommands = ['server', 'run', 'import', 'load', 'maintain', 'erase', 'tables'];
 
 const tasks = {
   // The flags are explained in server-flags.ts. The compiled program follows them.
@@ -144,7 +144,8 @@ function runTask() {
   // npm changes to the package's folder and says where it was called.
   const callerDir = process.env.npm_lifecycle_event ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
   // A long run can abort without this flag; see server-flags.ts. Any flag of V8 delays a command's start by 30 ms.
-  const flags = name === 'signaldb' && !longCommands.includes(args[0]) ? [] : ['--no-turbo-fast-api-calls'];
+  const flags =
+    name === 'signaldb' && !args.some((arg) => longCommands.includes(arg)) ? [] : ['--no-turbo-fast-api-calls'];
   const child = spawn(node, [...flags, ...task, ...args], {
     cwd: root,
     stdio: 'inherit',
