@@ -123,21 +123,21 @@ it(
 
 it('replaces the last microsecond of its range, and keeps the one before the range', async () => {
   const times = "TIMESTAMPTZ '2026-01-01 23:59:59.999999Z' + INTERVAL (i) DAY";
-  await client.sql(`CREATE TABLE ticks AS SELECT i AS id, ${times} AS seen FROM range(3) t(i)`);
+  await client.sql(`CREATE TABLE edges AS SELECT i AS id, ${times} AS seen FROM range(3) t(i)`);
   const file = (version: number) =>
-    pipelineFile('ticks', {
-      sources: source('ticks'),
+    pipelineFile('edges', {
+      sources: source('edges'),
       processors: [step('mark', 'sql', 'in', { query: `SELECT *, ${version} AS version FROM input` })],
       sinks: [step('out', 'table', 'mark', { table: 'marked', time: 'seen' })],
     });
-  await client.start('ticks', file(1));
-  await becomeEqual('SELECT id FROM marked', 'SELECT id FROM ticks');
-  await client.start('ticks', file(2));
-  await client.json('POST', 'pipelines/ticks/backfill?from=2026-01-02T00:00:00Z&to=2026-01-03T00:00:00Z');
-  await statusIs('ticks', ({ backfill }) => backfill?.doneMs === Date.parse('2026-01-03'));
+  await client.start('edges', file(1));
+  await becomeEqual('SELECT id FROM marked', 'SELECT id FROM edges');
+  await client.start('edges', file(2));
+  await client.json('POST', 'pipelines/edges/backfill?from=2026-01-02T00:00:00Z&to=2026-01-03T00:00:00Z');
+  await statusIs('edges', ({ backfill }) => backfill?.doneMs === Date.parse('2026-01-03'));
   const rows = await client.sql('SELECT id::INT AS id, version FROM marked ORDER BY ALL');
   expect(rows).toEqual([1, 2, 1].map((version, id) => ({ id, version })));
-  await client.json('DELETE', 'pipelines/ticks');
+  await client.json('DELETE', 'pipelines/edges');
 });
 
 it(
