@@ -43,6 +43,12 @@ describe.each(['one', 'five'] as const)('writes on the router’s port, with %s 
     const flags = { signaldb: settings, acceptor: settings };
     cluster = await startCluster({ dir, processes, acceptors: 2, ports: 'free', auth: { tokens }, flags });
     await cluster.ready();
+    // A repeated request is confirmed only once its table exists, which takes a first commit.
+    await send('/api/v1/write', remote);
+    await until(
+      () => send('/api/v1/write', remote),
+      ({ status }) => status === 204,
+    );
   }, 180_000);
   afterAll(async () => {
     await cluster.stop('SIGKILL');
@@ -76,8 +82,9 @@ describe.each(['one', 'five'] as const)('writes on the router’s port, with %s 
     expect(response).toEqual({ ...(await send(path, sent, cluster.ports.otlpHttp)), status });
   });
 
-  it('has stored these writes once', async () => {
+  it('has stored equal samples once, and equal lines each time', async () => {
     expect(await sql('SELECT name FROM metrics_gauge UNION ALL SELECT body FROM logs ORDER BY 1')).toEqual([
+      'a',
       'a',
       'second',
       'up',
