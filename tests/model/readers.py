@@ -129,7 +129,7 @@ def read(name, asked, folder, duck):
         ),
         "pyarrow": (lambda: files.to_table().rename_columns(list(stored_names(table, files))), lambda one: by_arrow(one["tree"])),
         "DuckDB": (
-            lambda: duck.execute(f"FROM {scan}").fetch_arrow_table(),
+            lambda: duck.execute(f"FROM {scan}").to_arrow_table(),
             lambda one: [str(i) for (i,) in duck.execute(f"SELECT {column} FROM {scan} WHERE {one['sql']}").fetchall()],
         ),
     }

@@ -2,7 +2,13 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { decodeIpcStream } from '@signaldb/flight';
-import { createRestCatalogClient, currentSnapshot } from '@signaldb/iceberg';
+import {
+  columnByName,
+  createRestCatalogClient,
+  currentSchema,
+  currentSnapshot,
+  type TableMetadata,
+} from '@signaldb/iceberg';
 import type { Venv } from '../../interop/python-venv.ts';
 import { userColumns } from '../data/user-table.ts';
 import { type Row, spellRow } from '../expected/row.ts';
@@ -48,7 +54,7 @@ export async function checkFiles(context: CheckContext, venv: Venv, folder: stri
   for (const [table, id] of Object.entries({ ...signalTables, [userTable]: 'id' })) {
     const loaded = await catalog.loadTable('default', table);
     if (!currentSnapshot(loaded.metadata)) continue;
-    const expectation = await expectationOf(context, table);
+    const expectation = await expectationOf(context, table, loaded.metadata);
     expectations.set(table, expectation);
     const conditions = expectation.conditions.map((condition) => ({
       tree: condition,
@@ -74,12 +80,14 @@ function tagNumbers(_key: string, value: unknown): unknown {
   return Number.isSafeInteger(value) ? { int: String(value) } : { float: String(value) };
 }
 
-async function expectationOf(context: CheckContext, table: string): Promise<Expectation> {
+async function expectationOf(context: CheckContext, table: string, metadata: TableMetadata): Promise<Expectation> {
   const { random, sql, input, userRows, questions } = context;
   const isUsers = table === userTable;
   const id = isUsers ? 'id' : signalTables[table as SignalTable];
   const rows = (await queryRows(sql, `SELECT * FROM ${table}`)).sort((a, b) => (a[id]! < b[id]! ? -1 : 1));
-  const columns = Object.keys(rows[0] ?? {}).filter((name) => isPortable(name, rows));
+  const columns = Object.keys(rows[0] ?? {}).filter(
+    (name) => isPortable(name, rows) && !isWidened(name, rows, metadata),
+  );
   const conditions = Array.from({ length: rows.length > 0 ? questions : 0 }, () =>
     portableCondition(() => randomCondition(random, rows, columns)),
   );
@@ -98,6 +106,21 @@ function isPortable(name: string, rows: readonly PlainObject[]): boolean {
   const type = userColumns[name]?.type;
   if (type !== undefined && !portableTypes.includes(type)) return false;
   return rows.some((row) => ['string', 'number', 'bigint', 'boolean'].includes(typeof row[name]));
+}
+
+const attributeTypes: Readonly<Record<string, string>> = {
+  string: 'string',
+  long: 'bigint',
+  double: 'number',
+  boolean: 'boolean',
+};
+
+/** SignalDB's SQL shows an attribute with values of several types in one that holds them all. The files have the first. */
+function isWidened(name: string, rows: readonly PlainObject[], metadata: TableMetadata): boolean {
+  const field = name.includes('.') ? columnByName(currentSchema(metadata), name) : undefined;
+  if (field === undefined) return false;
+  const stored = typeof field.type === 'string' ? attributeTypes[field.type] : 'object';
+  return rows.some((row) => row[name] !== null && typeof row[name] !== stored);
 }
 
 /**

@@ -44,13 +44,19 @@ export async function checkTags({ random, input, ports, questions, report }: Che
       // A span without a status message has an empty one, which isn't listed.
       const isListed = ({ value }: FieldValue & { value?: unknown }) =>
         value !== '' || !('intrinsic' in field && field.intrinsic === 'statusMessage');
-      const expected = spans.flatMap((span) => fieldValues(span, field).filter(isListed).flatMap(spellValue));
+      const expected = spans
+        .filter(isInRange)
+        .flatMap((span) => fieldValues(span, field).filter(isListed).flatMap(spellValue));
       return differenceOf([...new Set(expected)], tagValues.filter(isNoSecondZero).map(spellAnswer));
     });
     if (difference !== undefined)
       report({ through: 'tag values', question: `${fieldText(field)}\n    ${url}`, difference });
   }
 }
+
+/** The requests begin one second after 1970, and some spans have ended by then. */
+const isInRange = ({ record }: SpanInTrace): boolean =>
+  [record.startTimeUnixNano, record.endTimeUnixNano].some((ns) => ns >= 1_000_000_000n);
 
 /** 0 and -0 are equal, so the list may have either or both. */
 const isNoSecondZero = ({ value }: TagValue, _index: number, all: readonly TagValue[]) =>
