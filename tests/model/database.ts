@@ -104,6 +104,7 @@ export class Database {
     child.send(command);
     const reply = await this.#reply(child, 120_000);
     if ('failed' in reply) throw new Error(`${command} failed: ${reply.reason}`);
+    if (!('done' in reply)) throw new Error(`unexpected message of the server: ${JSON.stringify(reply)}`);
   }
 
   /**

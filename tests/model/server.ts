@@ -1,5 +1,6 @@
 // The single process of SignalDB, with commands that let the test decide when rows are committed and files are
 // compacted.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { runService } from '@signaldb/runtime';
 import { createSignaldb, signaldbConfig } from '@signaldb/signaldb';
 import type { Command, Reply, ServerPorts } from './server-messages.ts';
@@ -31,13 +32,14 @@ await runService({
       flight: router.flightPort,
       catalog: flowctl.httpPort,
     };
-    const whenReady = setInterval(async () => {
-      const { checks } = await readiness.report();
-      // `started` becomes true only after this function has returned.
-      if (Object.entries(checks).some(([name, state]) => name !== 'started' && state !== 'ok')) return;
-      clearInterval(whenReady);
+    // `started` becomes true only after this function has returned.
+    const isReady = async () =>
+      Object.entries((await readiness.report()).checks).every(([name, state]) => name === 'started' || state === 'ok');
+    void (async () => {
+      do await sleep(20);
+      while (!(await isReady()));
       tell({ ports });
-    }, 20);
+    })();
   },
 });
 process.on('disconnect', () => process.exit(1));
