@@ -22,17 +22,20 @@ describe('the holders of copies', () => {
   let group: CopyGroup;
   /** Whether holders have offered their copies before they are asked. */
   let isFenced: boolean;
+  /** The epoch of every other acceptor's registration. */
+  let run: number;
 
   beforeEach(() => {
     durableLsn = 10;
     healthy = [];
     record = undefined;
     isFenced = false;
+    run = 1;
     answer = async () => {};
     holders = new Map();
     const services = () =>
       healthy.map(
-        (serviceId) => ({ serviceId, role: 'acceptor', location: 'grpc://x', healthy: true }) as ServiceEntry,
+        (serviceId) => ({ serviceId, role: 'acceptor', location: 'grpc://x', healthy: true, epoch: run }) as ServiceEntry,
       );
     group = createCopyGroup({
       logId: 'l',
@@ -115,6 +118,22 @@ describe('the holders of copies', () => {
     const copied = group.whenCopied(12, true);
     await until(() => record!.holders.every((id) => id !== 'a' && id !== 'c'), 'others hold the copies');
     expect(await copied).toBe(true);
+  });
+
+  it('are not taken for slow ones because of the time that their restart took', async () => {
+    healthy = ['a'];
+    await onRecord('a');
+    const { epoch } = record!;
+    let ticks = 0;
+    // It is asked once a tick, and 100 ticks are too slow. It registers again after 90, and connects after 110.
+    Object.defineProperty(holders.get('a'), 'isConnected', {
+      get() {
+        if (++ticks === 90) run++;
+        return ticks > 110;
+      },
+    });
+    await until(() => ticks > 110 || record!.epoch > epoch, 'it has connected, or is replaced');
+    expect(record).toEqual({ holders: ['a'], epoch });
   });
 
   it('count together with those before, as long as it isn’t certain which of them are on record', async () => {

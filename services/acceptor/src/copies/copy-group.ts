@@ -54,6 +54,12 @@ interface Waiter extends PromiseWithResolvers<boolean> {
   readonly sinceMs: number;
 }
 
+interface Stall {
+  readonly run: number | undefined;
+  readonly syncedLsn: number;
+  readonly ticks: number;
+}
+
 const tickMs = 50;
 /** A copy keeps up if it has what was on this disk this many ticks ago. */
 const nearTicks = 4;
@@ -88,8 +94,8 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
    * Acceptors that were too slow, and until when they aren't chosen. After a restart, an acceptor gets another chance.
    */
   const avoided = new Map<string, { readonly run: number | undefined; readonly untilMs: number }>();
-  /** Copies that lag, and for how many ticks they have made no progress. */
-  const stalled = new Map<string, { readonly syncedLsn: number; readonly ticks: number }>();
+  /** Copies that lag, and for how many ticks they have made no progress in this run of their holder. */
+  const stalled = new Map<string, Stall>();
   let waiters: Waiter[] = [];
   /** Since when the first holder has been expected. */
   let formingSinceMs: number | undefined;
@@ -245,11 +251,12 @@ export function createCopyGroup(o: CopyGroupOptions): CopyGroup {
         stalled.delete(holderId);
         continue;
       }
-      const ticks = before?.syncedLsn === syncedLsn ? before.ticks + 1 : 0;
-      stalled.set(holderId, { syncedLsn, ticks });
+      const run = runOf(holderId);
+      const ticks = before?.syncedLsn === syncedLsn && before.run === run ? before.ticks + 1 : 0;
+      stalled.set(holderId, { run, syncedLsn, ticks });
       const ticksMax = (isWaitedFor(holderId, syncedLsn) ? Math.min(waitMsMax, stallMsMax) : stallMsMax) / tickMs;
       if (ticks < ticksMax || avoided.has(holderId)) continue;
-      avoided.set(holderId, { run: runOf(holderId), untilMs: now() + avoidMs });
+      avoided.set(holderId, { run, untilMs: now() + avoidMs });
       stalled.delete(holderId);
       logger.warn({ holderId, syncedLsn, lsn: o.durableLsn() }, 'a copy of the log does not keep up');
     }
