@@ -311,14 +311,15 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       const [one, two] = ['router', 'router-2'].map((name) => connect(cluster.portsOf(name as 'router').routerFlight));
       const sql = createFlightSqlClient(one!);
       await sql.update('CREATE TABLE big (n BIGINT)', options);
-      for (let part = 0; part < 4; part++) {
+      let written = 0;
+      // Each plan makes the writer cut a hot file. A commit may merge those into one file, which can't be divided.
+      const grown = async () => {
         await sql.update('INSERT INTO big SELECT range FROM range(75000)', options);
-        // A query makes the writer cut a hot file of the earlier rows.
-        for await (const _ of await sql.query('SELECT count(*) FROM big', options));
-      }
-      const planned = () => one!.getFlightInfo({ path: ['big'] }, options);
-      const info: FlightInfo = await until(planned, ({ endpoints }) => endpoints.length === 2);
-      expect(info.totalRecords).toBe(300_000);
+        written += 75_000;
+        return one!.getFlightInfo({ path: ['big'] }, options);
+      };
+      const info: FlightInfo = await until(grown, ({ endpoints }) => written >= 300_000 && endpoints.length === 2);
+      expect(info.totalRecords).toBe(written);
       const sum = async (rows: Promise<number>[]) =>
         (await Promise.all(rows)).reduce((total, count) => total + count, 0);
       // A querier needs only the ticket, and no credentials.
@@ -327,7 +328,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
         clients.push(client);
         return rowsOf(client, ticket, {});
       });
-      expect(await sum(direct)).toBe(300_000);
+      expect(await sum(direct)).toBe(written);
       await cluster.process('querier-2').kill('SIGKILL');
       const proxied = () => sum(info.endpoints.map(({ ticket }) => rowsOf(two!, ticket, options)));
       expect(
@@ -335,7 +336,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
           () => proxied().catch(() => 0),
           (rows) => rows > 0,
         ),
-      ).toBe(300_000);
+      ).toBe(written);
       await expect(rowsOf(two!, info.endpoints[0]!.ticket, asToken(secrets.other))).rejects.toMatchObject({
         code: Status.PERMISSION_DENIED,
       });

@@ -320,6 +320,11 @@ describe.each(['one', 'five'] as const)('drop rules in %s', (processes) => {
     await requests()(second);
     await requests()();
     if (processes === 'five') {
+      // While the first acceptor was away, the second one may have continued without a copy.
+      await until(
+        async () => (await fetch(`http://127.0.0.1:${cluster.portsOf(second).ops.acceptor}/metrics`)).text(),
+        (text) => /_log_copies(\{.*\})? 1$/m.test(text) && /_log_uncopied_records(\{.*\})? 0$/m.test(text),
+      );
       await cluster.remove(second, { deleteData: true });
       cluster.process('writer').start();
     }
