@@ -6,6 +6,7 @@ import { nameOf, tokensOf } from '@signaldb/duckdb/syntax';
 import { signalTables } from '@signaldb/tables';
 import { type Condition, type Predicate, parseCondition, type ValueKind } from '../../retention-condition.ts';
 import { type Attribute, attributeTestSql, hasOverflowSql, isNegative } from './attribute-test.ts';
+import { withEscapedPatterns } from './escaped-patterns.ts';
 import { guessedLevelSql, levelColumns, levelEvidenceColumns } from './guessed-level.ts';
 import { otherPlaces } from './other-places.ts';
 
@@ -39,8 +40,18 @@ interface Translated {
 
 const attributePrefixes = [...new Set(signalTables.flatMap(({ attributes }) => Object.keys(attributes)))];
 
-/** The columns decide, not the table's name: pipelines and `CREATE TABLE … AS` copy the overflow columns too. */
 export function eraseCondition(where: string, columns: ColumnKinds): EraseCondition {
+  const condition = translate(where, columns);
+  // The line breaks end a comment at the end of a condition.
+  const escaped = withEscapedPatterns(where).map((spelled) => ({
+    where: `(${translate(spelled, columns).erased}\n) AND (${condition.erased}\n) IS NOT TRUE`,
+    reason: `a cast to text adds backslashes to their values. Use the condition ${spelled}`,
+  }));
+  return { ...condition, undecided: [...condition.undecided, ...escaped] };
+}
+
+/** The columns decide, not the table's name: pipelines and `CREATE TABLE … AS` copy the overflow columns too. */
+function translate(where: string, columns: ColumnKinds): EraseCondition {
   const hasList = (name: string) => columns.has(name) && columns.get(name) === undefined;
   const prefixes = attributePrefixes.filter((prefix) => hasList(`${prefix}_overflow`));
   if (prefixes.length === 0) return { erased: where, undecided: [], similar: [], withoutColumn: [] };
