@@ -35,7 +35,8 @@ describe('the holders of copies', () => {
     holders = new Map();
     const services = () =>
       healthy.map(
-        (serviceId) => ({ serviceId, role: 'acceptor', location: 'grpc://x', healthy: true, epoch: run }) as ServiceEntry,
+        (serviceId) =>
+          ({ serviceId, role: 'acceptor', location: 'grpc://x', healthy: true, epoch: run }) as ServiceEntry,
       );
     group = createCopyGroup({
       logId: 'l',
