@@ -5,6 +5,7 @@ import { createConnection } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { readRequest } from '@signaldb/otlp';
+import { abandonBehindBacklog } from '@signaldb/runtime/testing/behind-backlog';
 import { until } from '@signaldb/runtime/testing/until';
 import { signals } from '@signaldb/tables';
 import { eventRequests, sendAndLeave, sendEvents } from '../testing/event-requests.ts';
@@ -68,6 +69,13 @@ it('skips a request whose client has left while the process stood still, because
   const socket = createConnection(acceptor.otlpHttpPort, '127.0.0.1');
   const head = `POST /v1/logs HTTP/1.1\r\nhost: 127.0.0.1\r\ncontent-type: application/json\r\ncontent-length: ${request.body.length}`;
   await once(socket.end(`${head}\r\n\r\n${request.body}`).resume(), 'close');
+  await send({ 'x-signaldb-sender': 'another' });
+  expect(await counts()).toEqual([2, 0]);
+});
+
+it('skips a request whose client has left while its connection waited to be accepted', async () => {
+  await send();
+  await abandonBehindBacklog(acceptor.otlpHttpPort, request.path, request.body);
   await send({ 'x-signaldb-sender': 'another' });
   expect(await counts()).toEqual([2, 0]);
 });

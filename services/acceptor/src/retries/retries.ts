@@ -3,7 +3,6 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { Membership } from '@signaldb/cluster';
 import { type AppendResult, hasDeltas } from '@signaldb/otlp-rows';
 import {
@@ -17,7 +16,7 @@ import {
   watchResponses,
 } from '@signaldb/protocol';
 import { type Logger, replaceFile } from '@signaldb/runtime';
-import { everyTick } from '@signaldb/runtime/async';
+import { Backlog, everyTick, hasLeftBefore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { Refusal } from '../refusal.ts';
 import type { SignalIntake } from '../stages/intake.ts';
@@ -51,10 +50,7 @@ interface Watcher {
 }
 
 const periodMs = 1000;
-/** If the timer of `periodMs` hasn't run for this long, the process was frozen. */
-const stillMs = 2500;
-/** How long a process may need after a freeze to read the requests that have queued up in its sockets. */
-const catchUpMs = 15_000;
+const warnIntervalMs = 60_000;
 /** A WAL record has room for this many inferred ids. The newest periods count. */
 const inferredMax = 24;
 const jsonDeltas = /"aggregation_?temporality"\s*:\s*"?(1|AGGREGATION_TEMPORALITY_DELTA)\b/i;
@@ -96,21 +92,14 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   const path = join(options.dataDir, 'responses-1.json');
   const saved = await readSaved(path, logger);
   const own = new Responses({ saved: saved?.own, repeatMsMax, now });
-  const others = new OtherResponses({ ...options, wokeMs: lastWokeMs }, saved?.others ?? []);
+  const backlog = new Backlog();
+  const others = new OtherResponses({ ...options, wokeMs: () => backlog.wokeMs() }, saved?.others ?? []);
   const watchers = new Cache<Watcher>({ entriesMax: 1000 });
   /** By name and period, how many equal requests were taken for retries of the period's writes. */
   const inferred = new Cache<number>({ entriesMax: 50_000 });
   let written: { readonly report: ResponseReport; readonly revision: number } | undefined;
   let saving: Promise<void> | undefined;
-  let [tickMs, wokeMs, warnedMs] = [performance.now(), -Infinity, -Infinity];
-
-  function lastWokeMs(): number {
-    const nowMs = performance.now();
-    if (nowMs - tickMs > stillMs) wokeMs = nowMs;
-    return wokeMs;
-  }
-
-  const isCatchingUp = (): boolean => performance.now() - lastWokeMs() < catchUpMs;
+  let warnedMs = -Infinity;
 
   async function save(): Promise<void> {
     const [report, revision] = [own.report, others.revision];
@@ -124,8 +113,6 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   }
 
   function tick(): void {
-    lastWokeMs();
-    tickMs = performance.now();
     own.expire();
     others.update();
     const readers = others.services.filter(({ healthy }) => healthy);
@@ -147,15 +134,14 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   }
 
   /**
-   * Rejects a request whose client gave up during a freeze: its retry may be stored already, as a new write.
+   * Rejects a request whose client gave up before it was read: its retry may be stored already, as a new write.
    * @param left resolves when the client has closed the connection
    */
   async function rejectIfAbandoned(left: Promise<void>, { tenant, signal }: OtlpRequest): Promise<void> {
-    // Node.js reports a closed connection one iteration of the event loop after its last request.
-    if (!(await Promise.race([left.then(() => true), nextIteration().then(nextIteration)]))) return;
-    if (warnedMs < wokeMs) {
+    if (!(await hasLeftBefore(left))) return;
+    if (performance.now() - warnedMs > warnIntervalMs) {
       warnedMs = performance.now();
-      logger.warn({ tenant, signal }, 'the process was frozen, so requests whose clients have left are not stored');
+      logger.warn({ tenant, signal }, 'the process is behind, so requests whose clients have left are not stored');
     }
     throw new Refusal('busy', 'the client has stopped waiting');
   }
@@ -163,7 +149,7 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
   async function write(intake: SignalIntake, request: OtlpRequest): Promise<AppendResult> {
     const left = Promise.withResolvers<void>();
     request.onResponseLost!(left.resolve);
-    if (isCatchingUp()) await rejectIfAbandoned(left.promise, request);
+    if (backlog.isBehind) await rejectIfAbandoned(left.promise, request);
     const name = nameOf(request);
     const earlier = own.takeLost(name) ?? (await others.takeLost(name));
     const attempt = earlier ? own.resume(earlier) : own.begin(name, inferIds(name));
@@ -203,6 +189,7 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
     finish: () => own.finish(),
     async close() {
       ticks.close();
+      backlog.close();
       stopWatching();
       others.close();
       own.finish();

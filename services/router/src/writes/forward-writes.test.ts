@@ -7,6 +7,7 @@ import { openAccess, tenantHeader } from '@signaldb/access';
 import { ClusterKey } from '@signaldb/cluster';
 import { RequestMemory } from '@signaldb/grpc';
 import { pushPaths } from '@signaldb/http-writes';
+import { abandonBehindBacklog } from '@signaldb/runtime/testing/behind-backlog';
 import { AcceptorPool } from './acceptor-pool.ts';
 import { forwardHttpWrites } from './forward-writes.ts';
 
@@ -15,7 +16,7 @@ async function listen(server: Server): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-it('forwards a tenant’s imports one at a time, and no other write waits for them', async () => {
+async function startRouter() {
   const received: string[] = [];
   const events = new EventEmitter();
   const acceptor = createServer(async (request, response) => {
@@ -40,6 +41,28 @@ it('forwards a tenant’s imports one at a time, and no other write waits for th
   });
   const router = createServer(writes.handle);
   const origin = `http://${await listen(router)}`;
+  const close = () => {
+    writes.close?.();
+    for (const server of [router, acceptor]) server.close().closeAllConnections();
+  };
+  return { router, origin, received, events, memory, errors, close };
+}
+
+it('doesn’t forward a request whose client has left while its connection waited to be accepted', async () => {
+  const { origin, received, errors, close } = await startRouter();
+  const post = (body: string) => fetch(`${origin}/v1/logs`, { method: 'POST', body });
+  try {
+    await post('before');
+    await abandonBehindBacklog(Number(new URL(origin).port), '/v1/logs', '{}');
+    await post('after');
+    expect([received, errors]).toEqual([['before', 'after'], []]);
+  } finally {
+    close();
+  }
+});
+
+it('forwards a tenant’s imports one at a time, and no other write waits for them', async () => {
+  const { router, origin, received, events, memory, errors, close } = await startRouter();
   const post = async (tenant: string, body: string, path: string = pushPaths.sampleImport, signal?: AbortSignal) => {
     const init = { method: 'POST', body, headers: { [tenantHeader]: tenant }, signal: signal ?? null };
     return (await fetch(origin + path, init)).status;
@@ -63,7 +86,6 @@ it('forwards a tenant’s imports one at a time, and no other write waits for th
     expect([await slow, await next]).toEqual([400, 204]);
     expect([received.slice(3), memory.bytes, errors]).toEqual([['next'], 0, []]);
   } finally {
-    writes.close?.();
-    for (const server of [router, acceptor]) server.close().closeAllConnections();
+    close();
   }
 });

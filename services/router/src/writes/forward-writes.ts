@@ -19,9 +19,10 @@ import {
   signalsByPath,
   statusLabelOf,
   type WriteError,
+  watchResponse,
   writePathOf,
 } from '@signaldb/http-writes';
-import { KeyedMutex } from '@signaldb/runtime/async';
+import { Backlog, hasLeftBefore, KeyedMutex } from '@signaldb/runtime/async';
 import { one } from '../http/params.ts';
 import type { Acceptor, AcceptorPool } from './acceptor-pool.ts';
 
@@ -75,6 +76,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
 
   /** Imports can wait for a long time. Those that are still unread take no memory from other tenants. */
   const imports = new KeyedMutex();
+  const backlog = new Backlog();
 
   async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
     const account = await admitRequest(access, response, 'send');
@@ -131,6 +133,11 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const { origin } = request.headers;
     const cors = origin === undefined ? undefined : corsHeaders(origin, corsOrigins());
     if (cors && request.method === 'OPTIONS') return send(response, 204, cors);
+    // If its client gave up before this request was read, the retry may be stored already.
+    if (backlog.isBehind && (await hasLeftBefore(new Promise<void>(watchResponse(response))))) {
+      response.destroy();
+      return;
+    }
     try {
       const { status, headers, body } = await forward(request, response, path, disconnected.signal);
       // The acceptor has rejected the router, not the client. A sender would drop its data after a 401.
@@ -153,6 +160,9 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     corsOrigins,
     handle: (request, response) => void handle(request, response),
     requestBytes: () => memory.bytes,
-    close: () => pool.close(),
+    close() {
+      backlog.close();
+      pool.close();
+    },
   };
 }

@@ -1,4 +1,5 @@
 export { aborted, orAborted } from './abort.ts';
+export { Backlog, hasLeftBefore } from './backlog.ts';
 export { backoffMs, createBackoff } from './backoff.ts';
 export { disposable } from './disposable.ts';
 export { InFlight } from './in-flight.ts';
