@@ -62,3 +62,15 @@ it('forgets ended periods after two minutes, and lost responses after ten', () =
   });
   expect(left.join(' ')).toBe('1,2 1,2 1,2 0,2 0,0');
 });
+
+it('remembers a response that was lost before the time was known, as when a retry reaches a starting acceptor', () => {
+  let nowMs = 0;
+  const responses = open(undefined, () => nowMs);
+  responses.begin('a', ['?killed.1']).markLost();
+  const left = [0, 1e12, 1e12 + 599_000, 1e12 + 600_000].map((ms) => {
+    nowMs = ms;
+    responses.expire();
+    return responses.report.lost.length;
+  });
+  expect(left).toEqual([1, 1, 1, 0]);
+});

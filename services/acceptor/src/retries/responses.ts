@@ -142,7 +142,11 @@ export class Responses {
     const { now, repeatMsMax } = this.#options;
     const nowMs = now();
     if (nowMs === 0) return;
-    for (const response of this.#lost) if (response.untilMs <= nowMs) this.#removeLost(response);
+    for (const response of this.#lost) {
+      if (response.untilMs > nowMs) continue;
+      this.#removeLost(response);
+      if (response.untilMs === 0) this.#addLost(this.#asLost(response.keys));
+    }
     if (this.#ended.every(({ untilMs }) => untilMs > nowMs)) return;
     const untilMs = Math.round(nowMs + Math.min(repeatMsMax, endedMsMax));
     this.#ended = this.#ended
@@ -180,7 +184,8 @@ export class Responses {
   }
 
   #asLost(keys: WriteKeys): LostResponse {
-    return { keys, untilMs: Math.round(this.#options.now() + this.#options.repeatMsMax) };
+    const nowMs = this.#options.now();
+    return { keys, untilMs: nowMs === 0 ? 0 : Math.round(nowMs + this.#options.repeatMsMax) };
   }
 
   #addLost(response: LostResponse): void {
