@@ -1,17 +1,26 @@
 // A list, struct or map that is cast to text has backslashes before some characters, so a pattern with a name such as
 // O'Brien or CORP\ada doesn't match it.
 import { quoteLiteral } from '@signaldb/duckdb';
-import { isWord, tokensOf } from '@signaldb/duckdb/syntax';
+import { isWord, type Token, tokensOf } from '@signaldb/duckdb/syntax';
 
 const inList = (text: string): string => text.replace(/[\\']/g, '\\$&');
 /** The values of overflow columns, events and links are JSON. */
 const inListOfJson = (text: string): string => inList(JSON.stringify(text).slice(1, -1));
 
-/** If a condition casts to text, returns it with its patterns as such a cast spells them. Otherwise, returns nothing. */
+/** Whether the token follows `::VARCHAR LIKE` or `AS VARCHAR) LIKE`, with or without NOT. */
+function isPatternOfCast(token: Token, i: number, tokens: readonly Token[]): boolean {
+  if (token.kind !== 'text' || !isWord(tokens[i - 1], 'LIKE', 'ILIKE')) return false;
+  const operandEnd = isWord(tokens[i - 2], 'NOT') ? i - 3 : i - 2;
+  const type = tokens[operandEnd]?.text === ')' ? operandEnd - 1 : operandEnd;
+  const isCast = tokens[type - 1]?.text === ':' || isWord(tokens[type - 1], 'AS');
+  return isCast && isWord(tokens[type], 'VARCHAR', 'TEXT', 'STRING');
+}
+
+/** The other spellings of a condition, in which the patterns of casts to text have those backslashes. */
 export function withEscapedPatterns(where: string): string[] {
   const tokens = [...tokensOf(where)];
-  if (!tokens.some((token) => isWord(token, 'VARCHAR', 'TEXT', 'STRING'))) return [];
-  const patterns = tokens.filter(({ kind }, i) => kind === 'text' && isWord(tokens[i - 1], 'LIKE', 'ILIKE'));
+  // With ESCAPE, a backslash in a pattern may mean something else.
+  const patterns = tokens.filter((token, i) => isPatternOfCast(token, i, tokens) && !isWord(tokens[i + 1], 'ESCAPE'));
   const spellings = [inList, inListOfJson].map((spell) =>
     patterns.reduceRight((sql, { text, start, end }) => {
       const pattern = text.slice(1, -1).replaceAll("''", "'");
