@@ -68,6 +68,10 @@ const responseHeaders = /^(content-type|accept-encoding|allow|retry-after|x-.*)$
 const pick = (headers: IncomingHttpHeaders, names: RegExp) =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)));
 
+/** Log records and deltas have no identity: services/acceptor/docs/retries.md. */
+const mayHaveEvents = (path: string): boolean =>
+  signalsByPath.get(path) !== 'traces' && path !== pushPaths.remoteWrite && path !== pushPaths.sampleImport;
+
 /** An acceptor waits up to a second each for its writer and for a copy. It stores a tenant's imports one after another. */
 const hedgeAfterMs = (path: string, bytes: number) => (path === pushPaths.sampleImport ? 60_000 : 3000 + bytes / 1000);
 
@@ -79,14 +83,22 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
   const backlog = new Backlog();
 
   async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
+    const left = backlog.isBehind && mayHaveEvents(path) ? new Promise<void>(watchResponse(response)) : undefined;
     const account = await admitRequest(access, response, 'send');
     checkWrite(account);
     const tenant = tenantOf(account, one(request.headers, tenantHeader));
-    const pass = () => passOn(request, tenant, path, signal);
+    const pass = () => passOn(request, tenant, path, signal, left);
     return path === pushPaths.sampleImport ? imports.run(tenant, pass) : pass();
   }
 
-  async function passOn(request: IncomingMessage, tenant: string, path: string, signal: AbortSignal) {
+  /** @param left resolves when the client has left, if the request may have waited long before it was read */
+  async function passOn(
+    request: IncomingMessage,
+    tenant: string,
+    path: string,
+    signal: AbortSignal,
+    left?: Promise<void>,
+  ) {
     signal.throwIfAborted();
     const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
@@ -96,7 +108,10 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? source.sender : undefined;
     // Each signal has its own share of the memory.
     const reading = { memory, tenant: tenant + path, bytesMax, limitName: 'acceptor.requestBytesMax' };
-    return readBody(request, reading, (body) => {
+    return readBody(request, reading, async (body) => {
+      // Its retry may be stored already, and would not be recognized.
+      if (left && (await hasLeftBefore(left)))
+        throw new GrpcError(Status.UNAVAILABLE, 'the client has stopped waiting');
       const authorization = access.clusterKey.authorization();
       const headers = {
         ...pick(request.headers, requestHeaders),
@@ -133,11 +148,6 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const { origin } = request.headers;
     const cors = origin === undefined ? undefined : corsHeaders(origin, corsOrigins());
     if (cors && request.method === 'OPTIONS') return send(response, 204, cors);
-    // If its client gave up before this request was read, the retry may be stored already.
-    if (backlog.isBehind && (await hasLeftBefore(new Promise<void>(watchResponse(response))))) {
-      response.destroy();
-      return;
-    }
     try {
       const { status, headers, body } = await forward(request, response, path, disconnected.signal);
       // The acceptor has rejected the router, not the client. A sender would drop its data after a 401.
