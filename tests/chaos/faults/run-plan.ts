@@ -60,16 +60,14 @@ async function measured(fault: Fault, name: ProcessName, what: string, options: 
   const end = meter.begin(what);
   const from = performance.now();
   // A service with one process is unavailable until the process is back.
-  const targets = fault.kind === 'disks' ? [fault.target, 'writer' as const] : [fault.target];
-  const isAlone =
-    hitsAll.includes(fault.kind) || targets.some((target) => processesOf({ target }, scene.cluster).length === 1);
+  const isAlone = hitsAll.includes(fault.kind) || processesOf(fault, scene.cluster).length === 1;
   await inject(fault, name, scene);
   await scene.cluster.ready(90_000);
   const { moreOutageMs = 0 } = traitsOf(fault.kind);
-  await end(outageMsMax + Math.max(moreOutageMs, isAlone ? performance.now() - from : 0));
+  await end(outageMsMax + moreOutageMs + (isAlone ? performance.now() - from : 0));
 }
 
-function processesOf({ target }: Pick<Fault, 'target'>, cluster: Cluster): ProcessName[] {
+function processesOf({ target }: Fault, cluster: Cluster): ProcessName[] {
   return [...cluster.processes.keys()].filter((name) => name.replace(/-\d+$/, '') === target).sort();
 }
 
