@@ -141,7 +141,10 @@ export async function openRetries(options: RetriesOptions): Promise<Retries> {
     if (!(await hasLeftBefore(left))) return;
     if (performance.now() - warnedMs > warnIntervalMs) {
       warnedMs = performance.now();
-      logger.warn({ tenant, signal }, 'the process is behind, so requests whose clients have left are not stored');
+      logger.warn(
+        { tenant, signal },
+        'the acceptor is overloaded or was frozen, so it discards writes whose clients have disconnected',
+      );
     }
     throw new Refusal('busy', 'the client has stopped waiting');
   }

@@ -31,12 +31,13 @@ async function startRouter() {
   ];
   const memory = new RequestMemory({ bytesMax: 1 << 20, limitName: 'the limit' });
   const errors: unknown[] = [];
+  const reasons: unknown[] = [];
   const writes = forwardHttpWrites({
     access: openAccess(new ClusterKey()),
     pool: new AcceptorPool({ acceptors }),
     acceptors,
     memory,
-    requests: { answered() {}, failed() {} },
+    requests: { answered() {}, failed: ({ reason }) => void reasons.push(reason) },
     onError: (error) => errors.push(error),
   });
   const router = createServer(writes.handle);
@@ -45,17 +46,18 @@ async function startRouter() {
     writes.close?.();
     for (const server of [router, acceptor]) server.close().closeAllConnections();
   };
-  return { router, origin, received, events, memory, errors, close };
+  return { router, origin, received, events, memory, errors, reasons, close };
 }
 
 it('doesn’t forward a request whose client has left while its connection waited to be accepted', async () => {
-  const { origin, received, errors, close } = await startRouter();
+  const { origin, received, errors, reasons, close } = await startRouter();
   const post = (body: string) => fetch(`${origin}/v1/logs`, { method: 'POST', body });
   try {
     await post('before');
     await abandonBehindBacklog(Number(new URL(origin).port), '/v1/logs', '{}');
     await post('after');
     expect([received, errors]).toEqual([['before', 'after'], []]);
+    expect(reasons).toEqual([expect.stringContaining('not stored')]);
   } finally {
     close();
   }

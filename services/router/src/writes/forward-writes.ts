@@ -68,7 +68,7 @@ const responseHeaders = /^(content-type|accept-encoding|allow|retry-after|x-.*)$
 const pick = (headers: IncomingHttpHeaders, names: RegExp) =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)));
 
-/** Log records and deltas have no identity: services/acceptor/docs/retries.md. */
+/** Whether a path takes log records or delta metrics, whose duplicates can't be recognized by their content. */
 const mayHaveEvents = (path: string): boolean =>
   signalsByPath.get(path) !== 'traces' && path !== pushPaths.remoteWrite && path !== pushPaths.sampleImport;
 
@@ -109,9 +109,13 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     // Each signal has its own share of the memory.
     const reading = { memory, tenant: tenant + path, bytesMax, limitName: 'acceptor.requestBytesMax' };
     return readBody(request, reading, async (body) => {
-      // Its retry may be stored already, and would not be recognized.
-      if (left && (await hasLeftBefore(left)))
-        throw new GrpcError(Status.UNAVAILABLE, 'the client has stopped waiting');
+      // The client may have sent these rows to another router since, so forwarding them could store them twice.
+      if (left && (await hasLeftBefore(left))) {
+        const reason =
+          'the client disconnected before this overloaded router read its write, so the write is not stored';
+        requests.failed({ route: path, status: '503', reason });
+        throw new GrpcError(Status.UNAVAILABLE, reason);
+      }
       const authorization = access.clusterKey.authorization();
       const headers = {
         ...pick(request.headers, requestHeaders),

@@ -3,7 +3,7 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { everyTick } from './ticks.ts';
 
-/** Half of the time that a Collector waits for a response. */
+/** A wait counts as long after this time, which is half of the OpenTelemetry Collector's default timeout. */
 const lateMs = 2500;
 /** How long a process may need to read the requests that have queued up in its sockets. */
 const catchUpMs = 15_000;
@@ -16,7 +16,7 @@ const accepted = 'net.server.socket';
 export class Backlog {
   #tickMs = performance.now();
   #wokeMs = -Infinity;
-  /** When a connection was last accepted that may have waited long. */
+  /** The last time at which connections had been queued for longer than `lateMs`. */
   #queuedMs = -Infinity;
   /** Since when each iteration has accepted a connection. */
   #acceptingSinceMs: number | undefined;
@@ -37,7 +37,7 @@ export class Backlog {
     return this.#wokeMs;
   }
 
-  /** Whether a request that is read now may have waited long. */
+  /** Whether a request that is read now may have waited for longer than `lateMs`. */
   get isBehind(): boolean {
     return performance.now() - Math.max(this.wokeMs(), this.#queuedMs) < catchUpMs;
   }

@@ -16,7 +16,7 @@ function isPatternOfCast(token: Token, i: number, tokens: readonly Token[]): boo
   return isCast && isWord(tokens[type], 'VARCHAR', 'TEXT', 'STRING');
 }
 
-/** The other spellings of a condition, in which the patterns of casts to text have those backslashes. */
+/** Returns variants of a condition whose LIKE patterns have the backslashes that a cast to text adds to values. */
 export function withEscapedPatterns(where: string): string[] {
   const tokens = [...tokensOf(where)];
   // With ESCAPE, a backslash in a pattern may mean something else.
