@@ -47,6 +47,9 @@ export interface ForwardOptions {
   readonly onError: (error: unknown, url: string) => void;
 }
 
+const abandoned = new Error(
+  'the client disconnected before this overloaded router read its write, so it is not stored',
+);
 const retryDelayMs = 1000;
 /** The statuses that an acceptor gives to the same errors. */
 const rejections: Readonly<Record<number, Omit<WriteError, 'message'>>> = {
@@ -110,12 +113,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const reading = { memory, tenant: tenant + path, bytesMax, limitName: 'acceptor.requestBytesMax' };
     return readBody(request, reading, async (body) => {
       // The client may have sent these rows to another router since, so forwarding them could store them twice.
-      if (left && (await hasLeftBefore(left))) {
-        const reason =
-          'the client disconnected before this overloaded router read its write, so the write is not stored';
-        requests.failed({ route: path, status: '503', reason });
-        throw new GrpcError(Status.UNAVAILABLE, reason);
-      }
+      if (left && (await hasLeftBefore(left))) throw abandoned;
       const authorization = access.clusterKey.authorization();
       const headers = {
         ...pick(request.headers, requestHeaders),
@@ -159,6 +157,11 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
       for (const [name, value] of Object.entries(pick(headers, responseHeaders))) response.setHeader(name, value!);
       send(response, status, { ...cors }, body);
     } catch (error) {
+      if (error === abandoned) {
+        requests.failed({ route: path, status: '503', reason: abandoned.message });
+        response.destroy();
+        return;
+      }
       if (response.destroyed || request.errored || disconnected.signal.aborted) return;
       const known = error instanceof GrpcError && rejections[error.code];
       if (!known) onError(error, path);
